@@ -72,6 +72,9 @@ internal static class Flow
     public static JsonObject Fork(string id, params string[] branches) =>
         Activity("Elsa.FlowFork", id, ("branches", Input("Object", new JsonArray([.. branches.Select(branch => (JsonNode)branch)]).ToJsonString())));
 
+    public static JsonObject Always(string id, JsonObject body, JsonObject? cleanUp, string limit = "") =>
+        Activity("Masterplan.Always", id, ("body", body), ("cleanUp", cleanUp), ("timeLimit", Literal(limit)));
+
     public static JsonObject Join(string id, string mode) => Activity("Elsa.FlowJoin", id, ("mode", Literal(mode)));
 
     public static JsonObject Event(string id, string name) => Activity("Elsa.Event", id, ("eventName", Literal(name)));

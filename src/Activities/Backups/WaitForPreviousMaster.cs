@@ -4,6 +4,7 @@ using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Etcd.Backups;
 
@@ -13,7 +14,7 @@ namespace Masterplan.Activities.Etcd.Backups;
     "In a restore, waits until etcd has started on the previous master, at most until the deadline. "
     + "Fails if a restore has replaced only a part of etcd's data.",
     DisplayName = "Wait for previous master")]
-public sealed class WaitForPreviousMaster : NodeActivity, IUnplanned
+public sealed class WaitForPreviousMaster : NodeActivity, IUnplanned, ISafeguard
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {

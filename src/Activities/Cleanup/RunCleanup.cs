@@ -117,7 +117,7 @@ public sealed class RunCleanup(
     }
 
     /// <summary>A cancelled run has no durable waits, so a dropped connection is retried at once.</summary>
-    private static async Task TryAsync(Func<Task> giveBack, List<Exception> failures)
+    internal static async Task TryAsync(Func<Task> giveBack, List<Exception> failures)
     {
         for (var attempt = 1; ; attempt++)
         {
@@ -138,7 +138,7 @@ public sealed class RunCleanup(
         }
     }
 
-    private async Task ReleaseDisruptionLockAsync(
+    internal async Task ReleaseDisruptionLockAsync(
         string cluster, string run, CancellationToken cancellationToken)
     {
         var holding = await disruptionLock.FindAsync(cluster, cancellationToken);

@@ -1,12 +1,13 @@
 using Masterplan.Activities.Claims;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Records;
 
 [Activity("Masterplan", "Clusters", "Takes the cluster's disruption lock; waits while another run holds it.",
     DisplayName = "Take disruption lock")]
-public sealed class AcquireDisruptionLock : ClusterActivity, IUnplanned
+public sealed class AcquireDisruptionLock : ClusterActivity, IUnplanned, ISafeguard
 {
     [Required]
     [Input(DisplayName = "Purpose", Description = "What the lock is held for, shown to those who wait.")]

@@ -1,13 +1,18 @@
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Records.Claims;
 
 [Activity("Masterplan", "Actions",
     "Lets the following steps of a scheduled run disrupt nodes in a freeze. Without it, they wait.",
     DisplayName = "Ignore freeze")]
-public sealed class IgnoreFreeze : DurableActivity, IUnplanned
+[FlowNode(StepVerdict.Done, IMayFail.Port)]
+public sealed class IgnoreFreeze : DurableActivity, IUnplanned, IMayFail
 {
+    [Output(DisplayName = "Error", Description = IMayFail.AboutError)]
+    public Output<string> Error { get; set; } = default!;
+
     /// <summary>The host finds this step in the run's history, so nothing else is stored.</summary>
     protected override Task<Progress> AttemptAsync(
         ActivityExecutionContext context, CancellationToken cancellationToken) =>

@@ -9,6 +9,7 @@ public sealed class ReleaseDisruptionLock : ClusterActivity, IUnplanned
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         await scope.DisruptionLock.ReleaseAsync(scope.Cluster, scope.Run, scope.CancellationToken);
+        BodyClaims.Of(scope)?.Forget(BodyClaims.Lock);
         SafePoint.Reach(scope.Context);
         return Progress.Done;
     }

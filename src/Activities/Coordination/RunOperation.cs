@@ -11,7 +11,7 @@ namespace Masterplan.Activities.Upgrades;
     + "and waits for its end. Choose a deadline that covers both.",
     DisplayName = "Run operation")]
 [FlowNode(nameof(Succeeded), Failed, StepVerdict.Done)]
-public sealed class RunOperation : NamedClusterActivity, ISucceedsInPreview, IGivesVerdict
+public sealed class RunOperation : NamedClusterActivity, ISucceedsInPreview, IGivesVerdict, IMayFail, ISafeguard
 {
     private const string Failed = "Failed";
     private const string RunProperty = "Started";
@@ -48,10 +48,16 @@ public sealed class RunOperation : NamedClusterActivity, ISucceedsInPreview, IGi
     [Output(DisplayName = "Run", Description = "The run's id; empty if it was refused.")]
     public Output<string> RunId { get; set; } = default!;
 
+    [Output(DisplayName = "Error", Description = IMayFail.AboutError)]
+    public Output<string> Error { get; set; } = default!;
+
     StepVerdict IGivesVerdict.Verdict => new(nameof(Succeeded), Failed)
     {
         Outputs = [nameof(Succeeded), nameof(Problem)],
     };
+
+    /// <summary>An operation that is still under way at the step's deadline has not failed.</summary>
+    bool ISafeguard.IsGuarding(ActivityExecutionContext context) => context.GetProperty<string>(RunProperty) is { Length: > 0 };
 
     protected override async Task<Progress> AttemptAsync(
         ActivityExecutionContext context, CancellationToken cancellationToken)
@@ -59,7 +65,7 @@ public sealed class RunOperation : NamedClusterActivity, ISucceedsInPreview, IGi
         var operations = context.GetService<IOperations>()
             ?? throw new ConfigurationException(
                 "The step", "", "Only Masterplan's own server starts operations. Use 'Execute Workflow'.");
-        if (context.GetProperty<string>(RunProperty) is { } run)
+        if (context.GetProperty<string>(RunProperty) is { Length: > 0 } run)
             return await FollowAsync(
                 context, run, await operations.ReadAsync(run, cancellationToken), cancellationToken);
 
@@ -146,6 +152,7 @@ public sealed class RunOperation : NamedClusterActivity, ISucceedsInPreview, IGi
         context.Set(Succeeded, problem.Length == 0);
         context.Set(Problem, problem);
         context.Set(RunId, run);
+        context.SetProperty(RunProperty, "");
         return problem.Length == 0 ? Progress.Done : Progress.No(new(Failed, problem) { Warns = true });
     }
 

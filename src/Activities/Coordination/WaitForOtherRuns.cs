@@ -2,13 +2,14 @@ using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Lifecycle;
 
 [Activity("Masterplan", "Clusters",
     "Waits until no other run of the cluster works or is at a node. Backups do not count.",
     DisplayName = "Wait for other runs")]
-public sealed class WaitForOtherRuns : ClusterActivity, IUnplanned
+public sealed class WaitForOtherRuns : ClusterActivity, IUnplanned, ISafeguard
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {

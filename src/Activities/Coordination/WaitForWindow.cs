@@ -1,13 +1,15 @@
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Records.Claims;
 
 [Activity("Masterplan", "Actions",
     "Waits until a maintenance window of the spec is open, without a deadline. None opens in a freeze.",
     DisplayName = "Wait for window")]
-public sealed class WaitForWindow : ClusterActivity, IPreviewed
+[FlowNode(StepVerdict.Done, IMayFail.Port)]
+public sealed class WaitForWindow : ClusterActivity, IPreviewed, IMayFail
 {
     private const string SinceProperty = "Since";
 
@@ -25,6 +27,9 @@ public sealed class WaitForWindow : ClusterActivity, IPreviewed
     [Input(DisplayName = "Next window", DefaultValue = false,
         Description = "Whether it passes over a window that is open already, for work once in each window.")]
     public Input<bool> NextWindow { get; set; } = new(false);
+
+    [Output(DisplayName = "Error", Description = IMayFail.AboutError)]
+    public Output<string> Error { get; set; } = default!;
 
     private protected override bool HasDeadline => false;
 

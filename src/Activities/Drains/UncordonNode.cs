@@ -38,6 +38,7 @@ public sealed class UncordonNode : NodeActivity, IPreviewed, IOnlyChanges
             [Cordon.Removing(name)],
             () => Cordon.RemoveAsync(api, node, scope.CancellationToken),
             isMade => isMade);
+        BodyClaims.Of(scope)?.Forget(name);
         if (scope.Preview is null)
             claim?.End(claims, scope.Cluster);
     }

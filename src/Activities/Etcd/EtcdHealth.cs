@@ -3,6 +3,7 @@ using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Etcd;
 
@@ -155,7 +156,7 @@ public sealed record EtcdObservation(IReadOnlyList<EtcdMember> Members, bool Lin
 [Activity("Masterplan", "etcd",
     "Waits until an etcd cluster has a quorum, or until all of its members are healthy. Only then may a member be removed.",
     DisplayName = "Wait for etcd quorum")]
-public sealed class WaitForEtcdQuorum : ClusterActivity, IPreviewed
+public sealed class WaitForEtcdQuorum : ClusterActivity, IPreviewed, ISafeguard
 {
     [Required]
     [Input(DisplayName = "etcd cluster", Description = "infra (flanneld and the reboot lock) or kubernetes (the API servers).",

@@ -1,13 +1,14 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Gates;
 
 [Activity("Masterplan", "Health",
     "Records the cluster's problems, so that the run's gates stop only at new ones. A run's first drain does this too.",
     DisplayName = "Note baseline")]
-public sealed class NoteBaseline : ClusterActivity, IUnplanned
+public sealed class NoteBaseline : ClusterActivity, IUnplanned, ISafeguard
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope) =>
         await scope.Service<IGate>().NoteBaselineAsync(scope) ?? Progress.Done;

@@ -2,6 +2,7 @@ using Masterplan.Activities.Reboots;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Gates;
 
@@ -9,7 +10,7 @@ namespace Masterplan.Activities.Gates;
     "Starts a pod on changed nodes, sends traffic through them, and then runs the spec's own checks. "
     + "A problem that is newer than the run's baseline suspends the run. Put it before 'Uncordon node'.",
     DisplayName = "Pass gate")]
-public sealed class PassGate : ClusterActivity, IUnplanned
+public sealed class PassGate : ClusterActivity, IUnplanned, ISafeguard
 {
     [Input(DisplayName = "Nodes", Description = "The changed nodes. Empty tests the whole cluster and its add-ons.")]
     public Input<List<string>> Nodes { get; set; } = new(new List<string>());

@@ -2,12 +2,13 @@ using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Kubernetes;
 
 [Activity("Masterplan", "Kubernetes", "Waits until every member of both etcd clusters is healthy, and every API server is ready.",
     DisplayName = "Wait for control plane")]
-public sealed class WaitForControlPlane : ClusterActivity, IPreviewed
+public sealed class WaitForControlPlane : ClusterActivity, IPreviewed, ISafeguard
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope) =>
         await ObstacleAsync(scope) is { } obstacle ? Progress.NotYet(obstacle) : Progress.Done;

@@ -6,13 +6,14 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Lifecycle.Masters;
 
 [Activity("Masterplan", "etcd",
     "Waits until the masters that stay have healthy etcd members and ready API servers.",
     DisplayName = "Wait for staying masters")]
-public sealed class WaitForStayingMasters : MasterRemovalActivity, IPreviewed
+public sealed class WaitForStayingMasters : MasterRemovalActivity, IPreviewed, ISafeguard
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, MasterRemoval masters)
     {

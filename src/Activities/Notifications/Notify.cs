@@ -1,11 +1,13 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Notifications;
 
 [Activity("Masterplan", "Notifications", "Sends a message to every channel. It does not wait for a channel that is down.",
     DisplayName = "Notify")]
-public sealed class Notify : DurableActivity
+[FlowNode(StepVerdict.Done, IMayFail.Port)]
+public sealed class Notify : DurableActivity, IMayFail
 {
     [Required]
     [Input(DisplayName = "Subject", Description = "One line that says what has happened.", Order = -10)]
@@ -24,6 +26,9 @@ public sealed class Notify : DurableActivity
     [Input(DisplayName = "Resolved", Description = "Reports that the cause is over, if it was reported before.", DefaultValue = false,
         Order = -6)]
     public Input<bool> IsResolved { get; set; } = new(false);
+
+    [Output(DisplayName = "Error", Description = IMayFail.AboutError)]
+    public Output<string> Error { get; set; } = default!;
 
     protected override async Task<Progress> AttemptAsync(ActivityExecutionContext context, CancellationToken cancellationToken)
     {

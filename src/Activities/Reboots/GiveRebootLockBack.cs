@@ -34,6 +34,7 @@ public sealed class GiveRebootLockBack : NodeActivity, IUnplanned, IOnlyChanges
             row.RebootMinutes = minutes;
         }, scope.CancellationToken);
 
+        BodyClaims.Of(scope)?.Forget(BodyClaims.RebootLock);
         await AwaitedReboot.EndAsync(scope, name);
         scope.Context.JournalData["Minutes"] = Math.Round(took.TotalMinutes, 1);
         return Progress.Done;

@@ -3,13 +3,14 @@ using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Etcd;
 
 [Activity("Masterplan", "etcd",
     "Takes locksmith's reboot semaphore in infra-etcd for a node; waits while another machine holds it.",
     DisplayName = "Take reboot lock")]
-public sealed class TakeRebootLock : NodeActivity, IUnplanned, IDisruptsNode
+public sealed class TakeRebootLock : NodeActivity, IUnplanned, IDisruptsNode, ISafeguard
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
@@ -39,6 +40,8 @@ public sealed class TakeRebootLock : NodeActivity, IUnplanned, IDisruptsNode
         }
         finally
         {
+            BodyClaims.Of(scope)?.Note(BodyClaims.RebootLock);
+
             // A cancel may have removed the claim just before etcd granted the lock.
             await ClaimAsync(scope, name, machineId);
         }

@@ -4,13 +4,15 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Runbooks;
 
 [Activity("Masterplan", "Actions",
     "Creates or changes Kubernetes objects with server-side apply. Fields that the manifest omits stay.",
     DisplayName = "Apply objects")]
-public sealed class ApplyObjects : ClusterActivity, IPreviewed, IOnlyChanges
+[FlowNode(StepVerdict.Done, IMayFail.Port)]
+public sealed class ApplyObjects : ClusterActivity, IPreviewed, IOnlyChanges, IMayFail
 {
     internal const string Owner = "the workflow";
 
@@ -21,6 +23,9 @@ public sealed class ApplyObjects : ClusterActivity, IPreviewed, IOnlyChanges
 
     [Input(DisplayName = "Namespace", Order = -8, Description = "For objects without one; empty is 'default'.")]
     public Input<string> Namespace { get; set; } = new("");
+
+    [Output(DisplayName = "Error", Description = IMayFail.AboutError)]
+    public Output<string> Error { get; set; } = default!;
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {

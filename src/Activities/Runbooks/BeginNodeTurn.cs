@@ -3,6 +3,7 @@ using Masterplan.Activities.Masters;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Runbooks;
 
@@ -10,7 +11,7 @@ namespace Masterplan.Activities.Runbooks;
 [Activity("Masterplan", "Nodes",
     "Waits until the cluster can do without the current node, and records the run's baseline.",
     DisplayName = "Check cluster")]
-public sealed class BeginNodeTurn : ClusterActivity, IPreviewed
+public sealed class BeginNodeTurn : ClusterActivity, IPreviewed, ISafeguard
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {

@@ -4,11 +4,13 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Runbooks;
 
 /// <summary>A step that selects among the configured nodes. A node must match every filter.</summary>
-public abstract class NodeSelection : ClusterActivity
+[FlowNode(StepVerdict.Done, IMayFail.Port)]
+public abstract class NodeSelection : ClusterActivity, IMayFail
 {
     /// <summary>A list arrives as its JSON.</summary>
     private static readonly char[] Separators = [.. ", \t\r\n[]\""];
@@ -34,6 +36,9 @@ public abstract class NodeSelection : ClusterActivity
     [Input(DisplayName = "Limit", Order = -2, DefaultValue = 0,
         Description = "At most this many nodes. 0 sets no limit.")]
     public Input<int> Limit { get; set; } = new(0);
+
+    [Output(DisplayName = "Error", Description = IMayFail.AboutError)]
+    public Output<string> Error { get; set; } = default!;
 
     private protected async Task<List<PlannedNode>> SelectAsync(ClusterScope scope)
     {

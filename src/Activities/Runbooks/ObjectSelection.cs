@@ -2,11 +2,13 @@ using Masterplan.Activities.Applications;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Runbooks;
 
 /// <summary>A step that selects Kubernetes objects of one kind.</summary>
-public abstract class ObjectSelection : ClusterActivity
+[FlowNode(StepVerdict.Done, IMayFail.Port)]
+public abstract class ObjectSelection : ClusterActivity, IMayFail
 {
     private const int MostObjects = 500;
 
@@ -26,6 +28,9 @@ public abstract class ObjectSelection : ClusterActivity
 
     [Input(DisplayName = "Field", Order = -5, Description = "A field selector, such as status.phase=Failed.")]
     public Input<string> Field { get; set; } = new("");
+
+    [Output(DisplayName = "Error", Description = IMayFail.AboutError)]
+    public Output<string> Error { get; set; } = default!;
 
     private protected bool HasFilter(ActivityExecutionContext context) =>
         new[] { ObjectName, Label, Field }.Any(input => !string.IsNullOrWhiteSpace(context.Get(input)));

@@ -11,7 +11,7 @@ namespace Masterplan.Activities.Runbooks;
     "Runs a bash command as root on a node. It runs once, even if the host crashes or the connection breaks.",
     DisplayName = "Run command")]
 [FlowNode(ProgramResult.Succeeded, ProgramResult.Failed, StepVerdict.Done)]
-public sealed class RunCommand : NodeActivity, IPreviewed, IGivesVerdict
+public sealed class RunCommand : NodeActivity, IPreviewed, IGivesVerdict, IMayFail
 {
     internal const string MustBeWritten = "The command must be plain text, not an expression. "
         + "Pass values in 'Arguments' or 'Environment', or as \"${input:NAME}\".";
@@ -46,6 +46,9 @@ public sealed class RunCommand : NodeActivity, IPreviewed, IGivesVerdict
 
     [Output(DisplayName = "Output", Description = "The last 16 KiB of standard output and standard error.")]
     public Output<string> Output { get; set; } = default!;
+
+    [Output(DisplayName = "Error", Description = IMayFail.AboutError)]
+    public Output<string> Error { get; set; } = default!;
 
     StepVerdict IGivesVerdict.Verdict => ProgramResult.Verdict;
 

@@ -12,7 +12,7 @@ namespace Masterplan.Activities.Runbooks;
 [Activity("Masterplan", "Actions", "Runs a container once as a Kubernetes Job, and waits for its end.",
     DisplayName = "Run Job")]
 [FlowNode(ProgramResult.Succeeded, ProgramResult.Failed, StepVerdict.Done)]
-public sealed class RunJob : ClusterActivity, IPreviewed, IGivesVerdict
+public sealed class RunJob : ClusterActivity, IPreviewed, IGivesVerdict, IMayFail
 {
     private const string AnnouncedKey = "Announced";
     private const string StartedKey = "Started";
@@ -52,6 +52,9 @@ public sealed class RunJob : ClusterActivity, IPreviewed, IGivesVerdict
 
     [Output(DisplayName = "Output", Description = "The end of the container's log, up to 16 KiB.")]
     public Output<string> Output { get; set; } = default!;
+
+    [Output(DisplayName = "Error", Description = IMayFail.AboutError)]
+    public Output<string> Error { get; set; } = default!;
 
     StepVerdict IGivesVerdict.Verdict => ProgramResult.Verdict;
 

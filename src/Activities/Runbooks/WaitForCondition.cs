@@ -11,7 +11,7 @@ namespace Masterplan.Activities.Runbooks;
 [Activity("Masterplan", "Actions",
     "Waits until Kubernetes objects exist, and all of them meet a condition.",
     DisplayName = "Wait for condition")]
-[FlowNode(Met, NotMet, StepVerdict.Done)]
+[FlowNode(Met, NotMet, IMayFail.Port, StepVerdict.Done)]
 public sealed class WaitForCondition : ObjectSelection, IPreviewed, IGivesVerdict
 {
     private const string Met = "Met";

@@ -6,6 +6,7 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Runbooks;
 
@@ -13,7 +14,7 @@ namespace Masterplan.Activities.Runbooks;
 [Activity("Masterplan", "Nodes",
     "Waits until a node is Ready. A master also needs its etcd members and its API server.",
     DisplayName = "Check node")]
-public sealed class WaitForNodeReturn : NodeActivity, IUnplanned
+public sealed class WaitForNodeReturn : NodeActivity, IUnplanned, ISafeguard
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {

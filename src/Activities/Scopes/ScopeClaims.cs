@@ -45,6 +45,7 @@ internal static class ScopeClaims
         if (isHeldUp || !await locks.IsHeldByAsync(scope.Run, token))
             await Freeze.PassAsync(scope);
 
+        BodyClaims.Of(scope)?.Note(BodyClaims.Lock);
         var holding = await locks.TakeAsync(scope.Cluster, owner, purpose, token);
         if (DisruptionLock.RunOf(holding.Owner) == scope.Run)
             return holding;

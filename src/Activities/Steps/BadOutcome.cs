@@ -28,6 +28,8 @@ internal sealed record BadOutcome(string Port, string Reason)
             throw Fault ?? new UnhandledOutcomeException(Port, Reason);
         }
 
+        if (context.Activity is IMayFail step)
+            context.Set(step.Error, Reason, nameof(step.Error));
         context.JournalData[StepVerdict.JournalKey] = Port;
         var isOnlyRead = !handling.Connects(Port) && !handling.IsTested && !IsAccepted;
         if (Warns || isOnlyRead)

@@ -1,3 +1,5 @@
+using Masterplan.Runtime.Authoring.Verdicts;
+
 namespace Masterplan.Activities.Steps;
 
 public abstract partial class DurableActivity
@@ -19,5 +21,18 @@ public abstract partial class DurableActivity
             if (input.ValueGetter(context.Activity) is Input given)
                 context.ExpressionExecutionContext.Set(given.MemoryBlockReference(), inputs[input.Name]);
         }
+    }
+
+    // Our runtime takes this port itself.
+    private bool TakesPortFailed(ActivityExecutionContext context) =>
+        this is IMayFail
+        && !context.CancellationToken.IsCancellationRequested
+        && context.GetDrawnStep().Next.Any(next => next.Port == IMayFail.Port);
+
+    private ValueTask FailAsync(ActivityExecutionContext context, Exception fault)
+    {
+        context.AddExecutionLogEntry("Warning", fault.Message);
+        context.Set(((IMayFail)this).Error, fault.Message, nameof(IMayFail.Error));
+        return context.CompleteActivityWithOutcomesAsync(IMayFail.Port);
     }
 }

@@ -85,6 +85,12 @@ public abstract partial class DurableActivity : Activity
         {
             await AdvanceAsync(context);
         }
+#if ELSA
+        catch (Exception fault) when (TakesPortFailed(context))
+        {
+            await FailAsync(context, fault);
+        }
+#endif
         catch (Exception fault) when (fault is MasterplanException or ExoscaleException)
         {
             Causes.Attach(fault, SubjectOf(context));

@@ -1,6 +1,6 @@
 namespace Masterplan.Activities.Steps;
 
-/// <summary>The run keeps its definition and inputs, so only a new run can correct them.</summary>
+/// <summary>Only a corrected workflow helps, or a new run with other inputs.</summary>
 internal sealed class StepInputException(string message)
     : MasterplanException(message, isTransient: false, exitCode: 2)
 {

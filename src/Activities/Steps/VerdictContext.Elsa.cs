@@ -7,12 +7,14 @@ namespace Masterplan.Activities.Steps;
 /// <summary>What a verdict needs from an Elsa server.</summary>
 internal static class VerdictContext
 {
-    public static VerdictHandling GetVerdictHandling(this ActivityExecutionContext context)
+    public static VerdictHandling GetVerdictHandling(this ActivityExecutionContext context) =>
+        new(context.GetDrawnStep().Node, ((IGivesVerdict)context.Activity).Verdict);
+
+    public static DrawnStep GetDrawnStep(this ActivityExecutionContext context)
     {
         var workflow = context.GetAncestors().Select(parent => parent.Activity).OfType<Workflow>().First();
         var definition = JsonNode.Parse(context.GetRequiredService<IWorkflowSerializer>().Serialize(workflow))!;
-        var step = new DrawnStep(definition["root"]!.AsObject()).Find(context.Activity.Id)!;
-        return new(step.Node, ((IGivesVerdict)context.Activity).Verdict);
+        return new DrawnStep(definition["root"]!.AsObject()).Find(context.Activity.Id)!;
     }
 
     /// <summary>On Elsa, the workflow's incident strategy alone decides what follows a fault.</summary>

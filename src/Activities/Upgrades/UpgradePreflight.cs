@@ -4,6 +4,7 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Lifecycle;
 
@@ -11,7 +12,7 @@ namespace Masterplan.Activities.Lifecycle;
     "Checks whether an upgrade may start: "
         + "version skew, settings, Ready nodes, a healthy control plane, and pods that may leave their nodes.",
     DisplayName = "Check upgrade")]
-public sealed class UpgradePreflight : ClusterActivity, IPreviewed
+public sealed class UpgradePreflight : ClusterActivity, IPreviewed, ISafeguard
 {
     [Required]
     [Input(DisplayName = "Version", Description = "The Kubernetes version to reach, as v1.37.1.")]

@@ -22,7 +22,7 @@ internal static class RunEndpoints
         foreach (var action in RunAction.All)
             api.MapPost($"/runs/{{id}}/{action.Name}", (string id, HttpContext context, RunSteering steering, CancellationToken token) =>
                 ActAsync(action, id, context, steering, token))
-                .Audited($"{action.Label} a run", AccessRole.Operator)
+                .Audited(action.Audited, action.Role)
                 .WithSummary($"{action.Summary} It is stored when the answer comes, and takes effect as soon as the queue gets to it.")
                 .Produces<RunLinks>(StatusCodes.Status202Accepted).Refuses(404, 409);
         api.MapGet("/runs/{id}/events", AnswerAsync)

@@ -29,7 +29,7 @@ internal static class RunsCommand
         var command = CommonOptions.Create("runs", "List runs, or show, retry, pause or cancel one.", filters);
         command.Subcommands.Add(CommonOptions.Create("list", $"List the newest {Shown} runs.", filters).Asking(ListAsync));
         command.Subcommands.Add(Show());
-        foreach (var action in RunAction.All)
+        foreach (var action in RunAction.All.Where(action => action.Variant is null))
             command.Subcommands.Add(Steer(action));
         return command.Asking(ListAsync);
     }
@@ -42,32 +42,42 @@ internal static class RunsCommand
             parsed.Print([detail], () => RunDetailText.Write(detail));
         });
 
-    private static Command Steer(RunAction action) =>
-        new Command(action.Name, action.Summary) { Id }.WithRehearsal().Running(async (parsed, cancellationToken) =>
-        {
-            await using var host = await HostClient.OpenAsync(parsed, HostRole.Works, CloudNeed.Always, cancellationToken);
-            var run = await ResolveAsync(host, parsed, cancellationToken);
-            var detail = await host.GetAsync<RunDetail>($"api/runs/{run}", cancellationToken);
-            if (host.Server is null && IsNeedless(action, detail.Run))
-                await Console.Error.WriteLineAsync($"masterplan: there is nothing to {action.Name} in run {run}.");
-            else
-                await host.PostAsync<JsonObject>($"api/runs/{run}/{action.Name}", new { }, cancellationToken);
-            var cancelsWork = action.Name == "cancel" && detail.Run is { IsOver: false, Incidents: 0 };
-            if (cancelsWork && Operation.Find(detail.Run.Definition)?.CancelNotice is { } notice)
-                await Console.Error.WriteLineAsync($"masterplan: {notice}");
-            var session = new RunSession(host, parsed) { WasOver = detail is { Root: null, Run.IsOver: true } };
-            var code = await session.FollowAsync(detail.Root ?? run, resumed: true, cancellationToken);
-            // A cancelled child suspends its parent.
-            var isCancelled = code == ExitCodes.Cancelled || (detail.Root is not null && code == ExitCodes.Suspended);
-            return action.Name == "cancel" && isCancelled ? ExitCodes.Success : code;
-        });
+    private static Command Steer(RunAction action)
+    {
+        var command = new Command(action.Name, action.Summary) { Id };
+        if (RunAction.All.FirstOrDefault(other => other.Variant?.Command == action.Name) is not { Variant.Flag: var name } variant)
+            return command.WithRehearsal().Running((parsed, token) => SteerAsync(action, parsed, token));
+
+        var flag = CommonOptions.Of<bool>(name, null, variant.Summary);
+        command.Add(flag);
+        return command.WithRehearsal().Running((parsed, token) => SteerAsync(parsed.GetValue(flag) ? variant : action, parsed, token));
+    }
+
+    private static async Task<int> SteerAsync(RunAction action, ParseResult parsed, CancellationToken cancellationToken)
+    {
+        await using var host = await HostClient.OpenAsync(parsed, HostRole.Works, CloudNeed.Always, cancellationToken);
+        var run = await ResolveAsync(host, parsed, cancellationToken);
+        var detail = await host.GetAsync<RunDetail>($"api/runs/{run}", cancellationToken);
+        if (host.Server is null && IsNeedless(action, detail.Run))
+            await Console.Error.WriteLineAsync($"masterplan: there is nothing to {action.Verb} in run {run}.");
+        else
+            await host.PostAsync<JsonObject>($"api/runs/{run}/{action.Name}", new { }, cancellationToken);
+        var cancelsWork = action.Verb == "cancel" && detail.Run is { IsOver: false, Incidents: 0 };
+        if (cancelsWork && Operation.Find(detail.Run.Definition)?.CancelNotice is { } notice)
+            await Console.Error.WriteLineAsync($"masterplan: {notice}");
+        var session = new RunSession(host, parsed) { WasOver = detail is { Root: null, Run.IsOver: true } };
+        var code = await session.FollowAsync(detail.Root ?? run, resumed: true, cancellationToken);
+        // A cancelled child suspends its parent.
+        var isCancelled = code == ExitCodes.Cancelled || (detail.Root is not null && code == ExitCodes.Suspended);
+        return action.Verb == "cancel" && isCancelled ? ExitCodes.Success : code;
+    }
 
     /// <summary>Scripts repeat these commands on a data folder, and resume an interrupted run. A server has always refused that.</summary>
     private static bool IsNeedless(RunAction action, RunLine run) => action.Name switch
     {
         "pause" => run.IsOver || run.IsPaused,
         "resume" => run.IsOver || !run.IsPaused,
-        _ => action.Name == "cancel" && run.IsOver,
+        _ => action.Verb == "cancel" && run.IsOver,
     };
 
     private static async Task ListAsync(HostClient host, ParseResult parsed, CancellationToken cancellationToken)

@@ -78,6 +78,9 @@ internal static class HostServices
         .AddSingleton<WebhookRuns>()
         .AddSingleton(_ => Release.OfProgram())
         .AddSingleton<ShippedWorkflows>()
+        .AddSingleton<IAbandonedBodyHandler, Clusters.Runbooks.ProgramCleanup>()
+        .AddSingleton<IAbandonedBodyHandler, BodyEnds>()
+        .AddSingleton<OwnCancels>()
         .AddSingleton<IActivitySkipHandler, GateCleanup>()
         .AddSingleton<IActivitySkipHandler, RunEnds>();
 

@@ -33,7 +33,7 @@ internal static class PageEndpoints
         foreach (var action in RunAction.All)
         {
             app.MapPost($"/runs/{{id}}/{action.Name}", (string id, HttpContext context) => ActAsync(action, id, context))
-                .Audited($"{action.Label} a run", AccessRole.Operator);
+                .Audited(action.Audited, action.Role);
         }
 
         app.MapGet("/audit", AuditAsync).Demand(AccessRole.Admin);

@@ -15,6 +15,7 @@ internal static class ExitCodes
     public const int Suspended = 3;
     public const int Cloud = 4;
     public const int Node = 5;
+    public const int NotInTime = 9;
     public const int Store = 11;
     public const int UnknownRun = 12;
     public const int RunUnderWay = 13;

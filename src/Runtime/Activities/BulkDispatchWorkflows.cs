@@ -51,7 +51,7 @@ public sealed class BulkDispatchWorkflows : Activity
     protected override async ValueTask ExecuteAsync(ActivityExecutionContext context)
     {
         var items = Values.Items(context.Get(Items)).ToList();
-        var waits = context.Get(WaitForCompletion);
+        var waits = context.Get(WaitForCompletion) || context.IsInCleanUp;
         var done = await context.GetRequiredService<ChildDispatcher>().FinishedIndexesAsync(context);
         var progress = new BulkProgress { Total = items.Count, Done = [.. done], Ended = done.Count };
         if (waits && progress.Ended < progress.Total)

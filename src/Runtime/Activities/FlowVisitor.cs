@@ -165,7 +165,7 @@ internal sealed class FlowVisitor(Flowchart flowchart, ActivityExecutionContext 
 
     private void Cancel(Func<ActivityExecutionContext, bool> isLoser)
     {
-        foreach (var loser in context.Children.Where(isLoser).ToList())
+        foreach (var loser in context.OrderedChildren.Where(isLoser).ToList())
         {
             context.WorkflowExecutionContext.Cancel(loser);
             state.Tokens.Remove(loser.Id);

@@ -49,9 +49,33 @@ public sealed class Flowchart : Activity, IVariableContainer, IRoutes, IScope, I
         Schedule(context, start.Id, goesBack: false);
     }
 
+    internal static bool Connects(ActivityExecutionContext step, string port) =>
+        step.ParentActivityExecutionContext?.Activity is Flowchart chart
+        && chart.Connections.Any(connection => connection.Source == step.Activity.Id && connection.SourcePort == port);
+
     internal static bool HasWonRace(ActivityExecutionContext step) =>
         step.ParentActivityExecutionContext is { Activity: Flowchart } chart
         && chart.GetProperty<FlowState>(StateKey)?.Tokens.GetValueOrDefault(step.Id) is { WonRace: true };
+
+    internal FlowGraph GraphOf(ActivityExecutionContext context) => GraphFrom(context.GetProperty<string>(StartKey)!);
+
+    /// <summary>For an execution of another version. It includes the steps that this one has put before the execution's start.</summary>
+    internal FlowGraph FullGraphOf(ActivityExecutionContext context)
+    {
+        var start = Activities.FirstOrDefault(step => step.Id == context.WorkflowExecutionContext.Instance.TriggerActivityId);
+        return GraphFrom((start ?? DefaultStart()!).Id);
+    }
+
+    /// <summary>The joins that the stored state refers to. The counters of release 0.4.0 refer to all.</summary>
+    internal IEnumerable<string> OpenJoins(ActivityExecutionContext context)
+    {
+        if (context.GetProperty<FlowState>(StateKey) is not { } state)
+            return GraphOf(context).Joins.Keys;
+
+        var arrived = state.Joins.Select(join => join.Token).Concat(state.Tokens.Values.Where(token => token.WonRace)).ToList();
+        var ahead = state.Tokens.Values.Concat(arrived).SelectMany(token => token.Rounds.Keys);
+        return arrived.Select(token => token.Step).Union(ahead);
+    }
 
     internal override void OnChildStarting(ActivityExecutionContext context, ActivityExecutionContext child) =>
         Visit(context, child).Enter(child);
@@ -86,7 +110,7 @@ public sealed class Flowchart : Activity, IVariableContainer, IRoutes, IScope, I
 
     private FlowVisitor Visit(ActivityExecutionContext context, ActivityExecutionContext child)
     {
-        var graph = GraphFrom(context.GetProperty<string>(StartKey)!);
+        var graph = GraphOf(context);
         var state = context.GetProperty<FlowState>(StateKey)
             ?? context.GetProperty<FlowCounters>(FlowCounters.Key)!.ToState(this, context, graph, child.Activity.Id);
         context.SetProperty(StateKey, state);

@@ -17,7 +17,7 @@ public abstract class WorkflowDispatch : Activity
 
     protected override async ValueTask ExecuteAsync(ActivityExecutionContext context)
     {
-        var waits = context.Get(WaitForCompletion);
+        var waits = context.Get(WaitForCompletion) || context.IsInCleanUp;
         var dispatcher = context.GetRequiredService<ChildDispatcher>();
         var definition = await dispatcher.PublishedAsync(WorkflowDefinitionId.Get(context));
         var childId = await dispatcher.DispatchAsync(context, definition, context.Get(CorrelationId), context.Get(Input), waits);

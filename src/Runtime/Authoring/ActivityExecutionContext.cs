@@ -1,4 +1,5 @@
 using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Runtime.Authoring;
 
@@ -20,7 +21,8 @@ public sealed partial class ActivityExecutionContext
         ParentActivityExecutionContext = parent;
         ActivityNode = node;
         State = state;
-        parent?.Children.Add(this);
+        if (!state.IsDetached)
+            parent?.Children.Add(this);
         Subject = parent?.GetProperty<string>(SubjectKey) ?? parent?.Subject;
         if (Subject is not null)
             JournalData[SubjectKey] = Subject;
@@ -33,8 +35,8 @@ public sealed partial class ActivityExecutionContext
 
     public Activity Activity => ActivityNode.Activity;
 
-    /// <summary>Cancelled when the run is cancelled or the host stops.</summary>
-    public CancellationToken CancellationToken => WorkflowExecutionContext.CancellationToken;
+    /// <summary>Cancelled when the run is cancelled, a time limit strikes, or the host stops.</summary>
+    public CancellationToken CancellationToken => OwnToken ?? WorkflowExecutionContext.CancellationToken;
 
     /// <summary>Shown in the execution record and in run events.</summary>
     public IDictionary<string, object?> JournalData { get; } = new Dictionary<string, object?>();
@@ -42,6 +44,13 @@ public sealed partial class ActivityExecutionContext
     public ActivityExecutionContext? ParentActivityExecutionContext { get; }
 
     internal string? Subject { get; }
+
+    /// <summary>Replaces the run's token in a clean-up, and below a time limit.</summary>
+    internal CancellationToken? OwnToken { get; set; }
+
+    internal string? CaughtFailure { get; set; }
+
+    internal bool IsInCleanUp => FindParent(parent => parent.State.CleanUp == CleanUpPhase.Running) is not null;
 
     internal ActivityNode ActivityNode { get; }
 
@@ -64,6 +73,10 @@ public sealed partial class ActivityExecutionContext
     internal object? Result { get; private set; }
 
     internal HashSet<ActivityExecutionContext> Children { get; } = [];
+
+    /// <summary>A copy, in an order that a restart does not change.</summary>
+    internal List<ActivityExecutionContext> OrderedChildren =>
+        Children.Count == 0 ? [] : [.. Children.OrderBy(child => child.State.Sequence)];
 
     internal IEnumerable<Bookmark> Bookmarks => WorkflowExecutionContext.BookmarkList.Where(bookmark => bookmark.ActivityInstanceId == Id);
 
@@ -94,6 +107,9 @@ public sealed partial class ActivityExecutionContext
         where T : notnull => WorkflowExecutionContext.ServiceProvider.GetRequiredService<T>();
 
     public T? GetService<T>() => WorkflowExecutionContext.ServiceProvider.GetService<T>();
+
+    /// <summary>Null unless the owner has <see cref="ICatchesFaults">caught</see> a fault of this execution.</summary>
+    public string? GetFailure() => CaughtFailure;
 
     /// <summary>The default outcome is <c>Done</c>, together with the good one if the step gives a verdict.</summary>
     public ValueTask CompleteActivityAsync(object? result = null)
@@ -182,6 +198,19 @@ public sealed partial class ActivityExecutionContext
     {
         Exception = error;
         SetStatus(ActivityStatus.Faulted);
+    }
+
+    /// <summary>A variable of the wrong type must not keep a run from its clean-up or its path for failure.</summary>
+    internal void SetError(string text)
+    {
+        try
+        {
+            Set(((IMayFail)Activity).Error, text);
+        }
+        catch (FormatException wrongType)
+        {
+            AddExecutionLogEntry("Warning", $"The error of '{DisplayName}' needs a variable of the type String. {wrongType.Message}");
+        }
     }
 
     internal void SetStatus(ActivityStatus status)

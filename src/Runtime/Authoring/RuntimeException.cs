@@ -27,4 +27,8 @@ public sealed class RunNotFoundException(string instanceId)
     : RuntimeException($"No run has the id '{instanceId}'. List the runs to find it.");
 
 public sealed class FaultException(string code, string category, string faultType, string? message)
-    : RuntimeException(message ?? $"Fault {code} ({category}, {faultType}).");
+    : RuntimeException(message ?? $"Fault {code} ({category}, {faultType}).")
+{
+    /// <summary>The step is not the cause, so its path for failure is not taken.</summary>
+    internal bool IsOfRuntime { get; } = category is "Runtime" or "Flowchart";
+}

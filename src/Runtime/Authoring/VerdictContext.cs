@@ -10,9 +10,12 @@ public static class VerdictContext
         context.ActivityNode.Handling
         ?? throw new InvalidOperationException($"Activity '{context.Activity.Id}' gives no verdict.");
 
-    /// <summary>The fault that the step throws next ends the run, whatever the incident strategy is.</summary>
+    /// <summary>The fault that the step throws next ends the run, whatever the incident strategy is. A clean-up suspends instead.</summary>
     public static void MakeFaultFinal(this ActivityExecutionContext context)
     {
+        if (context.IsInCleanUp)
+            return;
+
         var workflow = context.WorkflowExecutionContext;
         workflow.Checkpoint.Resolved.Add((context.Id, "Faulted"));
         workflow.FinishReason = FinishReason.Faulted;

@@ -6,6 +6,8 @@ namespace Masterplan.Runtime.Authoring;
 [Activity("Elsa", "Workflows", "A workflow.")]
 public sealed class Workflow : Activity, IVariableContainer
 {
+    private const string LimitKey = "TimeLimit";
+
     public string DefinitionId { get; set; } = "";
 
     public Activity? Root { get; set; }
@@ -21,8 +23,24 @@ public sealed class Workflow : Activity, IVariableContainer
 
     internal ActivationStrategy Activation { get; set; }
 
+    internal static void Limit(ActivityExecutionContext root, TimeSpan limit)
+    {
+        TimeLimits.Set(root, limit, OnTimeLimitAsync);
+        root.SetProperty(LimitKey, limit);
+    }
+
     protected override ValueTask ExecuteAsync(ActivityExecutionContext context) =>
         context.ScheduleOrCompleteAsync(Root, OnRootCompletedAsync);
+
+    private static ValueTask OnTimeLimitAsync(ActivityExecutionContext root)
+    {
+        if (TimeLimits.Postpone(root, OnTimeLimitAsync))
+            return ValueTask.CompletedTask;
+
+        root.WorkflowExecutionContext.Abandon(root);
+        root.MakeFaultFinal();
+        throw new RunTimedOutException(root.GetProperty<TimeSpan>(LimitKey));
+    }
 
     private static ValueTask OnRootCompletedAsync(ActivityCompletedContext context) =>
         context.TargetContext.CompleteActivityAsync(context.Result);

@@ -69,6 +69,8 @@ public sealed partial class WorkflowExecutionContext
             Pending[state.Sequence] = context;
         if (state.IsStop)
             Stops.Add(context);
+        if (state.IsDetached && !context.IsCompleted)
+            Detached.Add(context);
         if (parent is null)
             _root = context;
         return context;
@@ -152,40 +154,4 @@ public sealed partial class WorkflowExecutionContext
     }
 
     internal void BeginCheckpoint() => Checkpoint = new Checkpoint(Instance) { StoredParts = StoredParts };
-
-    internal void Forget(ActivityExecutionContext context)
-    {
-        Contexts.Remove(context.Id);
-        Changed.Remove(context);
-        Stops.Remove(context);
-        context.ParentActivityExecutionContext?.Children.Remove(context);
-        if (context.Status == ActivityStatus.Pending || Pending.ContainsKey(context.State.Sequence))
-            Pending.Remove(context.State.Sequence);
-        RemoveBookmarks(bookmark => bookmark.ActivityInstanceId == context.Id);
-        Checkpoint.DeletePart(PartKeys.Context(context.Id));
-        foreach (var block in context.Blocks.Values)
-            Checkpoint.DeletePart(block.Key);
-    }
-
-    /// <summary>Cancels an execution, its descendants and the runs that they wait for, innermost first.</summary>
-    internal void Cancel(ActivityExecutionContext context)
-    {
-        foreach (var child in context.Children.ToList())
-            Cancel(child);
-        if (context.IsCompleted || !Contexts.ContainsKey(context.Id))
-            return;
-        var started = context.Status != ActivityStatus.Pending;
-        Pending.Remove(context.State.Sequence);
-        context.SetStatus(ActivityStatus.Canceled);
-        context.CompletedAt = Now;
-        if (started)
-        {
-            AddLogEntry(context, "Canceled");
-            Checkpoint.Executions[context.Id] = context;
-            Checkpoint.CancelChildrenOf.Add(context.Id);
-            Checkpoint.ResolveIncidentsOf.Add(context.Id);
-        }
-
-        Forget(context);
-    }
 }

@@ -103,7 +103,10 @@ internal static partial class ActivityDescriptors
     private static List<PortDescriptor> Ports(Type type, List<PropertyInfo> properties)
     {
         var embedded = properties.Where(property => typeof(Activity).IsAssignableFrom(property.PropertyType))
-            .Select(property => new PortDescriptor(property.Name, Words(property.Name), PortType.Embedded));
+            .Select(property => new PortDescriptor(
+                property.Name,
+                property.GetCustomAttribute<DisplayNameAttribute>()?.DisplayName ?? Words(property.Name),
+                PortType.Embedded));
         var flow = type.GetCustomAttribute<FlowNodeAttribute>()?.Outcomes ?? [];
         // The designer needs these ports, but definitions have no property for them.
         var hidden = type.GetCustomAttribute<HiddenPortAttribute>()?.Name;

@@ -12,6 +12,9 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
     /// <summary>Replaces the execution of every activity in a preview, which neither subscribers nor telemetry see.</summary>
     public ExecuteActivityDelegate? StandIn { get; init; }
 
+    /// <summary>Cancelled when the host begins to stop.</summary>
+    public CancellationToken Stopping { get; init; }
+
     public async Task ExecuteAsync(ActivityExecutionContext context)
     {
         workflow.Pending.Remove(context.State.Sequence);
@@ -58,7 +61,7 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
     {
         workflow.Pending.Remove(context.State.Sequence);
         context.Fault(cause);
-        Settle(context);
+        await SettleAsync(context);
         await CompleteOwnersAsync();
     }
 
@@ -74,9 +77,16 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
     {
         var span = StandIn is null ? RunTelemetry.Begin(context, what) : null;
         var began = Stopwatch.GetTimestamp();
+        using var interruption = StepInterruption.Begin(context, Stopping);
         try
         {
             await action();
+        }
+        catch (OperationCanceledException) when (interruption?.StruckLimit is { } limit)
+        {
+            span?.Dispose();
+            await ResumeAsync(limit, input: null);
+            return;
         }
         catch (Exception e) when (WillRunAgain(e))
         {
@@ -88,7 +98,7 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
             context.Fault(e);
         }
 
-        Settle(context);
+        await SettleAsync(context);
         if (StandIn is null)
             RunTelemetry.End(span, context, Stopwatch.GetElapsedTime(began));
         await CompleteOwnersAsync();
@@ -98,9 +108,15 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
     private bool WillRunAgain(Exception error) =>
         error is OperationCanceledException ? workflow.CancellationToken.IsCancellationRequested : engine.IsAwayFor(error);
 
-    private void Settle(ActivityExecutionContext context)
+    private async ValueTask SettleAsync(ActivityExecutionContext context)
     {
-        if (context.Status == ActivityStatus.Faulted)
+        if (context.Status == ActivityStatus.Faulted && FailurePaths.Find(context) is { } ending)
+        {
+            await FailurePaths.TakeAsync(context, ending);
+            if (ending.GetFailure() is not null)
+                await ReportEndAsync(ending, ending.ParentActivityExecutionContext!);
+        }
+        else if (context.Status == ActivityStatus.Faulted)
             RecordFault(context);
         else if (context.Status == ActivityStatus.Running && context.Bookmarks.Any())
         {
@@ -116,7 +132,7 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
         }
     }
 
-    private async Task CompleteOwnersAsync()
+    public async Task CompleteOwnersAsync()
     {
         while (workflow.FinishReason == FinishReason.None && workflow.Ended.TryDequeue(out var ended))
             if (workflow.Contexts.ContainsKey(ended.Id))
@@ -125,7 +141,7 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
 
     private async Task EndAsync(ActivityExecutionContext ended)
     {
-        foreach (var child in ended.Children.ToList())
+        foreach (var child in ended.OrderedChildren)
             workflow.Cancel(child);
         ended.AddExecutionLogEntry("Completed", null, null, ended.JournalData.Count > 0 ? ended.JournalData : null);
         workflow.Checkpoint.Executions[ended.Id] = ended;
@@ -138,8 +154,12 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
         }
 
         workflow.Forget(ended);
-        if (owner.Status != ActivityStatus.Running)
-            return;
+        if (owner.Status == ActivityStatus.Running)
+            await ReportEndAsync(ended, owner);
+    }
+
+    private async Task ReportEndAsync(ActivityExecutionContext ended, ActivityExecutionContext owner)
+    {
         try
         {
             if (ended.State.CompletionCallback is { } callback)
@@ -160,7 +180,7 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
         }
 
         if (owner.Status == ActivityStatus.Faulted || (owner.Children.Count == 0 && !owner.Bookmarks.Any()))
-            Settle(owner);
+            await SettleAsync(owner);
     }
 
     private void RecordFault(ActivityExecutionContext context)
@@ -168,7 +188,7 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
         var error = context.Exception!;
         workflow.RemoveBookmarks(bookmark => bookmark.ActivityInstanceId == context.Id);
         if (context.Activity is not IScope)
-            foreach (var child in context.Children.ToList())
+            foreach (var child in context.OrderedChildren)
                 workflow.Cancel(child);
         context.AddExecutionLogEntry("Faulted", error.Message);
         workflow.Checkpoint.Executions[context.Id] = context;
@@ -176,7 +196,7 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
         context.State.IsStop |= context.ActivityNode.Handling is not null || error is ChildFailedException;
         if (context.State.IsStop)
             workflow.Stops.Add(context);
-        if (error is RunLimitException)
+        if (error is RunLimitException || context.IsInCleanUp)
             return;
         var suspends = workflow.Graph.Nodes.Any(node => options.SuspendsWith(node.Descriptor.ClrType));
         if (workflow.Graph.Workflow.FaultsOnIncident ?? (options.FaultOnIncident && !suspends))

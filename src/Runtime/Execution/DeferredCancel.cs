@@ -12,8 +12,7 @@ internal static class DeferredCancel
     /// <summary>The payload of a cancel that does not wait, because an incident keeps the run from its safe point.</summary>
     public const string AtOnce = "\"at once\"";
 
-    /// <summary>The value is the reason, for people. An empty one ends the hold.</summary>
-    private const string Hold = "CancelHold";
+    private const string Hold = WorkflowExecutionContext.HoldKey;
 
     /// <summary>The value is the run to cancel: this one, or one that dispatched it.</summary>
     private const string Requested = "CancelRequested";

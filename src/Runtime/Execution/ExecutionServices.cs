@@ -6,13 +6,15 @@ namespace Masterplan.Runtime.Execution;
 
 internal sealed class ExecutionServices(
     RuntimeStore store, RunQueue queue, DueTimer timer, RunEventHub events, TriggerNotifications notifications, StoreHealth health,
-    RunLimits limits, TimeProvider time)
+    RunLimits limits, VersionChanges versions, TimeProvider time)
 {
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
     public RuntimeStore Store => store;
 
     public RunLimits Limits => limits;
+
+    public VersionChanges Versions => versions;
 
     /// <summary>
     /// Commits, then notifies this host. If the database is unavailable, this retries the commit, so that the step does not run twice.

@@ -11,6 +11,7 @@ internal static class InstanceEnding
     {
         var instance = workflow.Instance;
         var now = workflow.Now;
+        SkipCleanUps(workflow);
         CancelBelow(workflow, workflow.RootContext);
         workflow.RemoveBookmarks(_ => true);
         workflow.Pending.Clear();
@@ -33,6 +34,21 @@ internal static class InstanceEnding
         checkpoint.Events.Add(RunEvent.OfInstance(instance, $"Workflow{instance.SubStatus}", now));
         if (instance is { ParentInstanceId: { } parent, ParentActivityInstanceId: { } activity })
             checkpoint.WorkItems.Add(EndOf(workflow, parent, activity, now));
+    }
+
+    /// <summary>The id of the item that reports the end of a child to its parent.</summary>
+    public static string ItemOf(string child) => $"{child}-ended";
+
+    /// <summary>Clean-ups are left only after a forced cancel, or if the run's definition cannot be loaded.</summary>
+    private static void SkipCleanUps(WorkflowExecutionContext workflow)
+    {
+        foreach (var owner in workflow.Contexts.Values.Where(context => context.State.CleanUp != CleanUpPhase.None))
+        {
+            owner.AddExecutionLogEntry("Warning", $"The run was cancelled without the clean-up of '{owner.DisplayName}'.");
+            owner.State.CleanUp = CleanUpPhase.None;
+        }
+
+        workflow.Detached.ToList().ForEach(workflow.Cancel);
     }
 
     /// <summary>If a fault ended the run, the faulted activities keep their state for the viewer.</summary>
@@ -71,6 +87,6 @@ internal static class InstanceEnding
         var run = workflow.Instance;
         var end = new ChildEnd(workflow.Id, run.Status, run.SubStatus, workflow.OutputData, run.ChildIndex);
         var input = RuntimeJson.Serialize(new Dictionary<string, object?> { [ChildEnd.InputKey] = end });
-        return new WorkItemRow($"{workflow.Id}-ended", parent, WorkItemKind.ChildEnded, activity, input, now);
+        return new WorkItemRow(ItemOf(workflow.Id), parent, WorkItemKind.ChildEnded, activity, input, now);
     }
 }

@@ -16,6 +16,7 @@ internal sealed class InstanceExecution(
 {
     /// <summary>A cycle of decisions must reach a checkpoint, where it can be cancelled.</summary>
     private const int MostRouted = 8;
+    private readonly RunUnwinder _unwinder = new(workflow, invoker, services.Store);
     private Queue<WorkItemRow> _items = new(workItems);
 
     private InstanceRow Instance => workflow.Instance;
@@ -60,6 +61,8 @@ internal sealed class InstanceExecution(
     {
         if (NextItem() is { } item)
             await ApplyAsync(item);
+        else if (_unwinder.NextBody is { } abandoned)
+            await _unwinder.EndAsync(abandoned);
         else if (Instance.Interruptions > 2
             && (NextDue() is { } due ? workflow.Contexts.GetValueOrDefault(due.ActivityInstanceId ?? "") : NextPending()) is { } suspect)
             await invoker.SuspendAfterHostDeathsAsync(suspect);
@@ -85,7 +88,8 @@ internal sealed class InstanceExecution(
     {
         _items = new Queue<WorkItemRow>(await services.Store.WorkItemsAsync(Instance.Id));
         var cancel = _items.FirstOrDefault(item => item.Kind == WorkItemKind.Cancel);
-        if (cancel is null || DeferredCancel.Applies(workflow, cancel))
+        var mayBeInCleanUp = stopping.IsCancellationRequested && workflow.Graph.HasCleanUp;
+        if (cancel is null || mayBeInCleanUp || DeferredCancel.Applies(workflow, cancel))
             return await ReloadAsync();
         await ApplyAsync(cancel);
         return await CommitAsync();
@@ -112,11 +116,11 @@ internal sealed class InstanceExecution(
                 await ResumeAsync(bookmark => bookmark.Id == item.TargetId, item.Payload);
                 break;
             case WorkItemKind.ChildEnded:
+                _unwinder.NoteEnd(item);
                 await ResumeAsync(bookmark => bookmark.ActivityInstanceId == item.TargetId, item.Payload);
                 break;
             case WorkItemKind.Retry:
-                foreach (var context in Faulted(item.TargetId))
-                    Retry(context);
+                await RetryAsync(item);
                 break;
             case WorkItemKind.Skip:
                 foreach (var context in Faulted(item.TargetId))
@@ -127,7 +131,12 @@ internal sealed class InstanceExecution(
                 break;
             case WorkItemKind.Cancel:
                 DeferredCancel.WarnIfHeld(workflow);
-                await RunRelease.CancelAsync(workflow, services.Store.Engine);
+                workflow.FinishReason = FinishReason.Cancelled;
+                break;
+            case WorkItemKind.SkipCleanUps:
+                workflow.Store(workflow.Unwinding with { SkipsCleanUps = true });
+                if (workflow.Unwinding.Ending != FinishReason.None)
+                    workflow.FinishReason = FinishReason.Cancelled;
                 break;
             case WorkItemKind.Pause:
                 DeferredPause.Pause(workflow);
@@ -148,6 +157,14 @@ internal sealed class InstanceExecution(
         .Where(context => context.Status == ActivityStatus.Faulted && (activityInstanceId is null || context.Id == activityInstanceId))
         .OrderBy(context => context.State.Sequence)
         .ToList();
+
+    private async Task RetryAsync(WorkItemRow item)
+    {
+        var faulted = Faulted(item.TargetId);
+        var version = item.Payload is null ? Instance.DefinitionVersionId : RuntimeJson.Deserialize<string>(item.Payload)!;
+        if (faulted.Count > 0 && (version == Instance.DefinitionVersionId || await services.Versions.TryMoveAsync(workflow, version)))
+            faulted.ForEach(Retry);
+    }
 
     private void Retry(ActivityExecutionContext context)
     {
@@ -183,6 +200,9 @@ internal sealed class InstanceExecution(
 
     private async Task<bool> CommitAsync()
     {
+        await _unwinder.SettleAsync();
+        if (workflow.FinishReason == FinishReason.Cancelled)
+            await RunRelease.CancelAsync(workflow, services.Store.Engine);
         DeferredPause.ApplyIfSafe(workflow);
         DeferredCancel.PassOn(workflow);
         if (workflow.FinishReason == FinishReason.Finished)
@@ -210,14 +230,15 @@ internal sealed class InstanceExecution(
         }
 
         workflow.BeginCheckpoint();
-        return !checkpoint.Release;
+        return checkpoint.NewVersion is null ? !checkpoint.Release : await ReloadAsync();
     }
 
     private void SuspendIfIdle()
     {
         Instance.IncidentCount = workflow.Contexts.Values.Count(context => context.Status == ActivityStatus.Faulted);
-        Instance.IsRunnable = StepOrder.Next(workflow) is not null;
-        var isIdle = _items.All(IsHeldBack) && NextDue() is null && NextPending() is null && !slot.HasSignal;
+        Instance.IsRunnable = StepOrder.Next(workflow) is not null || _unwinder.NextBody is not null;
+        var hasWork = Instance is { IsRunnable: true, IsPaused: false };
+        var isIdle = !hasWork && _items.All(IsHeldBack) && NextDue() is null && !slot.HasSignal;
         Instance.SubStatus = isIdle ? WorkflowSubStatus.Suspended : WorkflowSubStatus.Executing;
         workflow.Checkpoint.Release = isIdle || stopping.IsCancellationRequested;
         if (isIdle)
@@ -252,6 +273,7 @@ internal sealed class InstanceExecution(
     /// </summary>
     private ActivityExecutionContext? NextRouting() =>
         Instance.Id != Instance.RootInstanceId && workflow is { FinishReason: FinishReason.None, Checkpoint.Resolved: [] }
+        && workflow.Unwinding.Bodies.Count == 0
         && !workflow.Checkpoint.Journal.Exists(entry => entry.EventName == "Warning")
         && _items.Count == 0 && !slot.HasSignal && NextDue() is null && NextPending() is { Activity: IRoutes } next
         && !next.ActivityDescriptor.Inputs.Any(input => input.Of(next.Activity) is Input { Expression.IsScript: true }) ? next : null;

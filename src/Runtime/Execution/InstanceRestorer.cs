@@ -53,6 +53,9 @@ internal static class InstanceRestorer
             case Lineage.PartKey:
                 workflow.Lineage = RuntimeJson.Deserialize<Lineage>(part.Json)!;
                 break;
+            case Unwinding.PartKey:
+                workflow.RestoreUnwinding(part.Json);
+                break;
             case PartKeys.Outputs:
                 workflow.Outputs = RuntimeJson.Deserialize<OutputRegister>(part.Json)!;
                 break;
@@ -75,11 +78,11 @@ internal static class InstanceRestorer
         }
     }
 
-    /// <summary>Variables that are kept in memory get their initial value.</summary>
+    /// <summary>Variables that are kept in memory get their initial value, and so do those that a later version has added.</summary>
     private static void RestoreMemory(ActivityExecutionContext context)
     {
-        if (context.Status == ActivityStatus.Running && context.Activity is IVariableContainer container)
-            foreach (var variable in container.Variables.Where(variable => variable.IsInMemory))
+        if (context.Status != ActivityStatus.Pending && context.Activity is IVariableContainer container)
+            foreach (var variable in container.Variables.Where(variable => variable.IsInMemory || !context.Blocks.ContainsKey(variable.Id)))
                 context.WorkflowExecutionContext.Declare(context, variable);
     }
 

@@ -91,7 +91,7 @@ internal sealed class InstanceRunner(
             return;
         }
 
-        var invoker = new ActivityInvoker(workflow, store.Engine, options, events);
+        var invoker = new ActivityInvoker(workflow, store.Engine, options, events) { Stopping = stopping };
         using var logScope = log.BeginScope(new Dictionary<string, object?>(StringComparer.Ordinal)
         {
             ["masterplan.run"] = loaded.Row.RootInstanceId,

@@ -7,7 +7,19 @@ namespace Masterplan.Runtime.Execution;
 internal static class StepOrder
 {
     public static ActivityExecutionContext? Next(WorkflowExecutionContext workflow) =>
-        workflow.Pending.Values.FirstOrDefault(step => !WouldHideStop(step));
+        workflow.Unwinding.Children.Count > 0
+            ? null
+            : workflow.Pending.Values.FirstOrDefault(step => !WaitsForCleanUp(step) && !WouldHideStop(step));
+
+    /// <summary>The clean-ups of cancelled steps come before all other steps, and inner ones before outer ones.</summary>
+    private static bool WaitsForCleanUp(ActivityExecutionContext step)
+    {
+        var workflow = step.WorkflowExecutionContext;
+        if (workflow.Detached.Count == 0)
+            return false;
+
+        return step.FindParent(workflow.Detached.Contains) is not { } owner || workflow.HasCleanUpBelow(owner.Id);
+    }
 
     private static bool WouldHideStop(ActivityExecutionContext step)
     {

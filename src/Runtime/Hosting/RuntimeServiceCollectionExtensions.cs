@@ -83,6 +83,7 @@ public static class RuntimeServiceCollectionExtensions
         services.AddSingleton<ExecutionServices>();
         services.AddSingleton<ConcurrencyLimit>();
         services.AddSingleton<RunLimits>();
+        services.AddSingleton<VersionChanges>();
         services.AddSingleton<InstanceRunner>();
         services.AddSingleton<ChildDispatcher>();
         services.AddSingleton<HttpSender>();

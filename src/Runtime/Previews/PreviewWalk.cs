@@ -53,7 +53,7 @@ internal sealed class PreviewWalk(IServiceProvider services, IStepVisitor visito
     /// <summary>Such activities change only their own run.</summary>
     private static bool IsFlow(Activity activity) => activity
         is IRoutes or IScope or ITerminal
-        or Workflow or WorkflowDefinitionActivity or FlowSwitch or FlowNode or Fault
+        or Workflow or WorkflowDefinitionActivity or FlowSwitch or FlowNode or Fault or Always or LimitRunTime
         or WorkflowDispatch or BulkDispatchWorkflows
         or SetVariable or SetOutput or SetName or Correlate or RunJavaScript;
 

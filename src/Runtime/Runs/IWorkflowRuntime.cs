@@ -21,6 +21,12 @@ public interface IWorkflowRuntime
     Task RetryAsync(string instanceId, string? incidentId = null, CancellationToken cancellationToken = default);
 
     /// <summary>
+    /// Moves the runs with open incidents to the published versions of their workflows, and retries them.
+    /// Throws <see cref="RunStateException"/> if none has a newer version, or one does not fit.
+    /// </summary>
+    Task RetryLatestAsync(string instanceId, CancellationToken cancellationToken = default);
+
+    /// <summary>
     /// Completes the step of an incident with outcome Done. Without an incident id, this includes all open incidents of the run and the
     /// runs that it dispatched.
     /// </summary>
@@ -31,6 +37,9 @@ public interface IWorkflowRuntime
     /// they continue until it ends the hold, unless an incident is open.
     /// </summary>
     Task CancelAsync(string instanceId, CancellationToken cancellationToken = default);
+
+    /// <summary>Like <see cref="CancelAsync"/>, but skips the clean-ups that the runs owe.</summary>
+    Task ForceCancelAsync(string instanceId, CancellationToken cancellationToken = default);
 
     /// <summary>Running activities finish, and no others start, also in dispatched runs.</summary>
     Task PauseAsync(string instanceId, CancellationToken cancellationToken = default);

@@ -77,7 +77,7 @@ internal sealed class RunHistory(RuntimeStore store, WorkflowGraphs graphs) : IR
             await executions.OrderBy(record => record.StartedAt).ToListAsync(cancellationToken),
             await journal.OrderBy(entry => entry.Sequence).ToListAsync(cancellationToken),
             due.ConvertAll(row => row.ToBookmark()),
-            await incidents.OrderBy(incident => incident.Timestamp).ToListAsync(cancellationToken));
+            await incidents.ListWithVersionsAsync(context, cancellationToken));
 
         Dictionary<string, object?> InputOf(string id) =>
             inputs.TryGetValue(id, out var json) ? RuntimeJson.Deserialize<Dictionary<string, object?>>(json)! : [];

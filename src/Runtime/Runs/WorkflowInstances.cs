@@ -113,7 +113,7 @@ internal sealed class WorkflowInstances(RuntimeStore store) : IWorkflowInstances
             ids.AddRange((await TreeAsync(context, instanceId, cancellationToken)).Select(row => row.Id));
         return await context.Incidents.AsNoTracking().Where(incident => ids.Contains(incident.InstanceId)
             && (includeResolved || incident.ResolvedAt == null))
-            .OrderBy(incident => incident.Timestamp).ToListAsync(cancellationToken);
+            .ListWithVersionsAsync(context, cancellationToken);
     }
 
     public async Task<IReadOnlyList<Incident>> OpenIncidentsAsync(CancellationToken cancellationToken = default)

@@ -9,19 +9,37 @@ namespace Masterplan.Runtime.Runs;
 internal sealed partial class WorkflowRuntime
 {
     public Task RetryAsync(string instanceId, string? incidentId = null, CancellationToken cancellationToken = default) =>
-        ResolveAsync(WorkItemKind.Retry, instanceId, incidentId, cancellationToken);
+        ResolveAsync(WorkItemKind.Retry, instanceId, incidentId, [], cancellationToken);
 
     public Task SkipAsync(string instanceId, string? incidentId = null, CancellationToken cancellationToken = default) =>
-        ResolveAsync(WorkItemKind.Skip, instanceId, incidentId, cancellationToken);
+        ResolveAsync(WorkItemKind.Skip, instanceId, incidentId, [], cancellationToken);
 
-    public async Task CancelAsync(string instanceId, CancellationToken cancellationToken = default)
+    public async Task RetryLatestAsync(string instanceId, CancellationToken cancellationToken = default)
     {
-        var tree = await UnfinishedTreeAsync(instanceId, cancellationToken);
-        var cancels = await CancelsAsync(instanceId, tree, cancellationToken);
-        await PutAsync(cancels);
-        foreach (var cancel in cancels.Where(item => item.Kind == WorkItemKind.Cancel))
-            queue.Interrupt(cancel.InstanceId);
+        var suspended = (await UnfinishedTreeAsync(instanceId, cancellationToken)).FindAll(run => run.IncidentCount > 0);
+        await using var context = store.Read();
+        var newer = await NewerVersions.OfAsync(context, suspended.ConvertAll(run => run.Id), cancellationToken);
+        if (newer.Count == 0)
+            throw new RunStateException(
+                instanceId, $"No failed step of run '{instanceId}' has a newer version of its workflow. Publish the correction first.");
+
+        foreach (var run in suspended.Where(run => newer.ContainsKey(run.Id)))
+        {
+            if (run.SubStatus == WorkflowSubStatus.Interrupted)
+                throw new RunStateException(instanceId, $"Run '{run.Id}' cannot be loaded, so it cannot change its version.");
+            if (await versions.RefusalAsync(run, newer[run.Id].Id) is { } refusal)
+                throw new RunStateException(instanceId, refusal);
+        }
+
+        var payloads = newer.ToDictionary(pair => pair.Key, pair => RuntimeJson.Serialize(pair.Value.Id));
+        await ResolveAsync(WorkItemKind.Retry, instanceId, incidentId: null, payloads, cancellationToken);
     }
+
+    public Task CancelAsync(string instanceId, CancellationToken cancellationToken = default) =>
+        CancelAsync(instanceId, isForced: false, cancellationToken);
+
+    public Task ForceCancelAsync(string instanceId, CancellationToken cancellationToken = default) =>
+        CancelAsync(instanceId, isForced: true, cancellationToken);
 
     /// <summary>A run needs its children to reach its safe point, so those of a run with a hold continue.</summary>
     public async Task PauseAsync(string instanceId, CancellationToken cancellationToken = default)
@@ -48,6 +66,40 @@ internal sealed partial class WorkflowRuntime
             return false;
         await PutAsync([Item(instance, WorkItemKind.ResumeBookmark, bookmarkId, input is null ? null : RuntimeJson.Serialize(input))]);
         return true;
+    }
+
+    private async Task CancelAsync(string instanceId, bool isForced, CancellationToken cancellationToken)
+    {
+        var tree = await UnfinishedTreeAsync(instanceId, cancellationToken);
+        var cancels = await CancelsAsync(instanceId, tree, cancellationToken);
+        if (isForced)
+            cancels.InsertRange(0, tree.Select(row => Item(row.Id, WorkItemKind.SkipCleanUps)));
+        else if (tree.Count > 1)
+        {
+            var spared = await BelowCleanUpsAsync(tree, cancellationToken);
+            cancels.RemoveAll(item => item is { Kind: WorkItemKind.Cancel, TargetId: null } && spared.Contains(item.InstanceId));
+        }
+
+        await PutAsync(cancels);
+        foreach (var cancel in cancels.Where(item => item.Kind == WorkItemKind.Cancel))
+            queue.Interrupt(cancel.InstanceId);
+    }
+
+    /// <summary>Such a child may be part of a clean-up, so only its parent cancels it. Parents come first in the tree.</summary>
+    private async Task<HashSet<string>> BelowCleanUpsAsync(List<InstanceRow> tree, CancellationToken cancellationToken)
+    {
+        await using var context = store.Read();
+        var members = tree.ConvertAll(row => row.Id);
+        var owners = await context.Parts
+            .Where(part => part.Key == Unwinding.PartKey && members.Contains(part.InstanceId))
+            .Select(part => part.InstanceId)
+            .ToListAsync(cancellationToken);
+
+        var below = new HashSet<string>();
+        foreach (var row in tree)
+            if (row is { IsRoot: false, ParentInstanceId: { } parent } && (owners.Contains(parent) || below.Contains(parent)))
+                below.Add(row.Id);
+        return below;
     }
 
     /// <summary>A run that holds cancels back needs its children to reach its safe point, so only that run gets the request.</summary>
@@ -88,7 +140,8 @@ internal sealed partial class WorkflowRuntime
         return ancestors;
     }
 
-    private async Task ResolveAsync(WorkItemKind kind, string instanceId, string? incidentId, CancellationToken cancellationToken)
+    private async Task ResolveAsync(
+        WorkItemKind kind, string instanceId, string? incidentId, Dictionary<string, string> payloads, CancellationToken cancellationToken)
     {
         var tree = await UnfinishedTreeAsync(instanceId, cancellationToken);
         var members = tree.ConvertAll(row => row.Id);
@@ -99,7 +152,8 @@ internal sealed partial class WorkflowRuntime
             .ToListAsync(cancellationToken);
         if (incidents.Count == 0)
             throw await NothingOpenAsync(context, kind, instanceId, incidentId, cancellationToken);
-        var items = incidents.ConvertAll(incident => Item(incident.InstanceId, kind, incident.ActivityInstanceId));
+        var items = incidents.ConvertAll(incident =>
+            Item(incident.InstanceId, kind, incident.ActivityInstanceId, payloads.GetValueOrDefault(incident.InstanceId)));
         await store.WriteAsync(session =>
         {
             CheckUnresolved(session, instanceId, incidents, items);

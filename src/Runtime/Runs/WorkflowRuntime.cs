@@ -12,6 +12,7 @@ internal sealed partial class WorkflowRuntime(
     RuntimeStore store,
     WorkflowGraphs graphs,
     RunQueue queue,
+    VersionChanges versions,
     RunEventHub events,
     TriggerNotifications notifications,
     StoreHealth health,
@@ -188,7 +189,7 @@ internal sealed partial class WorkflowRuntime(
             return false;
         var active = tree.Where(member => !member.IsPaused).Select(member => member.Id).ToList();
         var all = tree.ConvertAll(member => member.Id);
-        return !await context.Bookmarks.AnyAsync(bookmark => bookmark.DueAt != null
+        return !await context.Bookmarks.AnyAsync(bookmark => bookmark.DueAt != null && bookmark.Name != TimeLimits.BookmarkName
             && active.Contains(bookmark.InstanceId), cancellationToken)
             && !await context.WorkItems.AnyAsync(
                 item => active.Contains(item.InstanceId) || (all.Contains(item.InstanceId) && item.Kind != WorkItemKind.ChildEnded

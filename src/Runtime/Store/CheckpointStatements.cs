@@ -33,6 +33,8 @@ internal static class CheckpointStatements
             statements.Add(WorkItem(item));
         foreach (var item in checkpoint.DoneWorkItems)
             statements.Add(new(Sql.DeleteWorkItem, item));
+        if (checkpoint.NewVersion is { } version)
+            statements.Add(new(Sql.ChangeVersion, version.Id, version.Version, id));
         return statements;
     }
 

@@ -30,6 +30,8 @@ internal static class Sql
         ON CONFLICT (InstanceId, Key) DO NOTHING
         """;
 
+    public const string ChangeVersion = "UPDATE Instances SET DefinitionVersionId=@p0, Version=@p1 WHERE Id=@p2";
+
     public const string DeletePart = "DELETE FROM InstanceParts WHERE InstanceId=@p0 AND Key=@p1";
 
     public const string InsertJournal = """

@@ -11,10 +11,11 @@ public static class Cordon
 
     public static async Task AddAsync(ClusterScope scope, KubernetesApi api, V1Node node)
     {
+        var name = node.Metadata.Name;
+        BodyClaims.Of(scope)?.Note(name);
         if (await HoldsAsync(scope, node))
             return;
 
-        var name = node.Metadata.Name;
         var patch = Patch(true, scope.Run);
         await scope.ChangeAsync(
             [Adding(name)],

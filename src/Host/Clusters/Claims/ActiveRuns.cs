@@ -128,7 +128,7 @@ internal sealed class ActiveRuns(
     }
 
     public Task CancelAsync(string run, CancellationToken cancellationToken) =>
-        services.GetRequiredService<IWorkflowRuntime>().CancelAsync(run, cancellationToken);
+        services.GetRequiredService<OwnCancels>().CancelAsync(run, cancellationToken);
 
     /// <summary>A sentence for each run that a start of this workflow would cancel.</summary>
     public async Task<IReadOnlyList<string>> CancelledByAsync(

@@ -39,6 +39,10 @@ internal sealed class RunEnds(
         if (!MayHoldLocks(instance))
         {
             await UndoChildAsync(instance, cancellationToken);
+
+            // A user's child without the input "Run" takes the lock in its own name.
+            if (await locks.IsHeldByAsync(instance.Id, cancellationToken))
+                await Cleanup.CleanAsync(instance.Id, cancellationToken);
             return;
         }
 

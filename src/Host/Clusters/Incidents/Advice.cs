@@ -150,18 +150,21 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
             Remedy.RepairUnit, RepairWebhook, RollBack),
         [nameof(Activities.Runbooks.RunbookException)] =
             "Remove the cause that the message names. "
-            + "A retry runs the step again, and a skip continues without it.",
+            + "A retry runs the step again, and a skip continues without it. "
+            + "If the step is wrong, publish a correction, and retry with the latest version.",
         [nameof(Runtime.Authoring.Verdicts.UnhandledOutcomeException)] =
             "Remove the cause that the message names. "
             + "A retry runs the step again, and a skip continues as if it had succeeded. "
             + "To let later runs continue, connect that outcome in Studio.",
         [nameof(Activities.Steps.StepInputException)] = new(
-            "Correct the step in Studio, or the inputs of the run. "
-            + "This run keeps both, so cancel it and start a new one.",
+            "If an input of the run is wrong, cancel it and start a new one. "
+            + "Otherwise, correct the step in Studio, publish it, and retry with the latest version.",
             Remedy.Run(Remedy.Always, Cancel))
         {
-            EndsRun = true,
+            NeedsCorrection = true,
         },
+        [nameof(Runtime.Authoring.RunTimedOutException)] =
+            "Check the cancelled steps for the one that took too long, or raise the limit in Studio.",
         [nameof(Runtime.Execution.RunLimitException)] =
             "Check the workflow for a loop or a circle of calls that never ends.",
         [nameof(ConfigurationException)] = Spec,
@@ -197,10 +200,10 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
         [nameof(SecretException)] = "Restore the key ring and the database that belong to this cluster.",
         [nameof(Runtime.Activities.ChildFailedException)] = "Look at the child run that the message names.",
         [nameof(Runtime.Definitions.Expressions.ExpressionException)] = new(
-            "Correct the expression in Studio. This run keeps its version, so cancel it and start a new one.",
+            "Correct the expression in Studio, publish it, and retry with the latest version.",
             Remedy.Run(Remedy.Always, Cancel))
         {
-            EndsRun = true,
+            NeedsCorrection = true,
         },
     };
 
@@ -313,6 +316,9 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
     };
 
     public bool EndsRun { get; init; }
+
+    /// <summary>A retry helps only with a corrected workflow.</summary>
+    public bool NeedsCorrection { get; init; }
 
     public static implicit operator Advice(string text) => new(text);
 }

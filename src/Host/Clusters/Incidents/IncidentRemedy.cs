@@ -30,9 +30,14 @@ internal static class IncidentRemedy
     public static bool NeedsCancel(IEnumerable<Incident> incidents) =>
         incidents.All(incident => Find(incident).EndsRun);
 
+    /// <summary>Whether the way on is a newer version of the workflow, which may not be published yet.</summary>
+    public static bool NeedsLatest(IEnumerable<Incident> incidents) => incidents.Any(incident => Find(incident).NeedsCorrection);
+
     /// <summary>The sentence after the advice, up to the run's id.</summary>
     public static string Closing(params IEnumerable<Incident> incidents) =>
-        NeedsCancel(incidents) ? "To cancel it: ./masterplan runs cancel" : "Then: ./masterplan runs retry";
+        NeedsCancel(incidents) ? "To cancel it: ./masterplan runs cancel" : $"Then: ./masterplan {RetryOf(incidents)}";
+
+    public static string RetryOf(params IEnumerable<Incident> incidents) => NeedsLatest(incidents) ? "runs retry --latest" : "runs retry";
 
     /// <summary>The same advice as data. Its last remedy retries the run.</summary>
     public static IReadOnlyList<Remedy> DataOf(Incident incident, string? cluster, string run) =>
@@ -44,8 +49,19 @@ internal static class IncidentRemedy
     public static string CauseOf(Incident incident) =>
         incident.Cause ?? ReleasedText.ReadCause(incident.Message);
 
-    /// <summary>A known cause needs no list of guesses.</summary>
     private static Advice Find(Incident incident)
+    {
+        var advice = OfCause(incident);
+        if (incident.NewerVersion is not { } version || advice.EndsRun)
+            return advice;
+
+        var text = $"Version {version} of the workflow is newer than this run's, and an admin can continue the run with it.";
+        var rest = advice.NeedsCorrection ? "" : $" If it does not correct the step: {advice.Text}";
+        return new(text + rest, [Remedy.Run(Remedy.WorkflowIsCorrected, $"{Retry} --latest"), .. advice.Ways]) { NeedsCorrection = true };
+    }
+
+    /// <summary>A known cause needs no list of guesses.</summary>
+    private static Advice OfCause(Incident incident)
     {
         var advice = OfKind(incident);
         var isFull = CauseOf(incident) == Causes.EtcdFull;

@@ -117,7 +117,7 @@ internal sealed class ProblemReports(
     {
         var next = IncidentRemedy.NeedsCancel([incident])
             ? $"To cancel it: `masterplan runs cancel {run.Id}`"
-            : $"Then: `masterplan runs retry {run.Id}`";
+            : $"Then: `masterplan {IncidentRemedy.RetryOf(incident)} {run.Id}`";
         return $"""
             Step '{incident.DisplayName}' failed: {incident.Message}
             {IncidentRemedy.Of(incident, ClusterOf(run))}

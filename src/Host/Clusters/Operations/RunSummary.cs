@@ -39,6 +39,11 @@ internal sealed record RunSummary(
     /// <summary>A scheduled run that found no cluster to work on.</summary>
     public bool IsIdle { get; init; }
 
+    public bool IsTimedOut { get; init; }
+
+    /// <summary>The run was cancelled or has failed, and ends after its clean-up.</summary>
+    public bool IsCleaningUp { get; init; }
+
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
     /// <summary>Of the cluster's last drill or upgrade trial; null for other runs.</summary>
@@ -55,6 +60,7 @@ internal sealed record RunSummary(
         "suspended" when HasFailedPart => ExitCodes.Failed,
         "suspended" => ExitCodes.Suspended,
         "cancelled" => ExitCodes.Cancelled,
+        _ when IsTimedOut => ExitCodes.NotInTime,
         _ when Definition == WorkflowIds.DressRehearsal && Report is { Error: null, Findings.Count: > 0 } =>
             ExitCodes.Differs,
         _ => ExitCodes.Failed,
@@ -118,7 +124,10 @@ internal sealed record RunSummary(
         "suspended" when Blocked is not null => $"{CancelAdvice(Run)}{There}",
         "suspended" when Incidents.Count == 0 =>
             $"The run is paused. Continue with: ./masterplan runs resume {Run}{There}",
-        "suspended" when IncidentRemedy.NeedsCancel(Incidents) =>
+        "suspended" when IsCleaningUp =>
+            $"The run ends after its clean-up, or without it after `./masterplan runs cancel --force {Run}{There}`. "
+            + $"{IncidentRemedy.Of(Incidents, Cluster)} {IncidentRemedy.Closing(Incidents)} {Run}{There}",
+        "suspended" when IncidentRemedy.NeedsCancel(Incidents) || IncidentRemedy.NeedsLatest(Incidents) =>
             $"{IncidentRemedy.Of(Incidents, Cluster)} {IncidentRemedy.Closing(Incidents)} {Run}{There}",
         "suspended" =>
             $"{IncidentRemedy.Of(Incidents, Cluster)} You can also skip the step or cancel the run; "

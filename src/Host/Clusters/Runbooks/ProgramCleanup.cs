@@ -10,15 +10,27 @@ using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Runbooks;
 
-/// <summary>Stops the commands and Jobs of a cancelled run, before its nodes take pods again.</summary>
+/// <summary>Stops the commands and Jobs of a cancelled run or body, before its nodes take pods again.</summary>
 internal sealed class ProgramCleanup(IServiceProvider services, ClusterRegistry registry)
-    : IWorkflowCancellationHandler
+    : IWorkflowCancellationHandler, IAbandonedBodyHandler
 {
     public async Task OnCancellingAsync(WorkflowInstance instance, CancellationToken cancellationToken)
     {
         var steps = await services.GetRequiredService<IWorkflowInstances>()
             .ExecutionsAsync(instance.Id, isCompleted: false, cancellationToken: cancellationToken);
         await Task.WhenAll(steps.Select(step => StopAsync(step, cancellationToken)));
+    }
+
+    public Task StopAsync(IReadOnlyList<string> executions) => Task.WhenAll(executions.Select(StopAsync));
+
+    /// <summary>A clean-up must not run beside an operation that continues, so that is cancelled too.</summary>
+    private async Task StopAsync(string execution)
+    {
+        var step = (await services.GetRequiredService<IRunHistory>().FindExecutionAsync(execution))!;
+        if (await StartedOperations.FindAsync(services.GetRequiredService<IWorkflowInstances>(), step) is { } operation)
+            await services.GetRequiredService<IWorkflowRuntime>().CancelAsync(operation.Id);
+
+        await StopAsync(step, CancellationToken.None);
     }
 
     private async Task StopAsync(ActivityExecutionRecord step, CancellationToken cancellationToken)

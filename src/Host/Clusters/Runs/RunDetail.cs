@@ -4,6 +4,7 @@ using Masterplan.Host.Clusters.Operations;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Authoring.Verdicts;
+using Masterplan.Runtime.Execution;
 using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Runs;
@@ -26,6 +27,9 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
     /// <summary>Why the run's workflow or state cannot be loaded. Such a run can still be cancelled.</summary>
     public string? Blocked { get; init; }
 
+    /// <summary>The run was cancelled or has failed, and ends after its clean-up.</summary>
+    public bool IsCleaningUp { get; init; }
+
     /// <summary>What the run left unchanged, and what else people should know.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
@@ -45,6 +49,8 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
                 return null;
             if (Missed is not null)
                 return Missed;
+            if (Run.IsTimedOut)
+                return Incidents.Last(IsTimeLimit).Message;
 
             var incident = Open.FirstOrDefault() ?? Incidents.Reverse().FirstOrDefault();
             return incident is null
@@ -54,7 +60,7 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
     }
 
     public static Task<RunTree> ReadTreeAsync(IRunHistory history, string run, CancellationToken cancellationToken) =>
-        history.TreeAsync(run, [AttemptFailed, Waiting, MissedResult, Warning], cancellationToken);
+        history.TreeAsync(run, [AttemptFailed, Waiting, MissedResult, Warning, IAbandonedBodyHandler.EndingEvent], cancellationToken);
 
     public static RunDetail Of(RunTree tree, IReadOnlyList<string> changes)
     {
@@ -65,8 +71,9 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
             .ToLookup(bookmark => bookmark.ActivityInstanceId!, bookmark => bookmark.DueAt, StringComparer.Ordinal);
         var own = tree.Incidents.Where(incident => incident.RootInstanceId == tree.Instances[0].RootInstanceId);
         var line = RunLine.Of(tree.Instances[0], own.Count(incident => incident.ResolvedAt is null));
+        var isTimedOut = line.Status == "failed" && own.Any(incident => incident.InstanceId == line.Id && IsTimeLimit(incident));
         return new(
-            line with { IsIdle = tree.Instances is [var only] && RunLine.MayBeIdle(only) },
+            line with { IsIdle = tree.Instances is [var only] && RunLine.MayBeIdle(only), IsTimedOut = isTimedOut },
             [.. tree.Executions.Where(execution => RunStep.IsStep(execution.ActivityType))
                 .Select(execution => Step(execution, nodes[execution.InstanceId], [.. attempts[execution.Id]], due[execution.Id].Min()))],
             tree.Incidents,
@@ -74,6 +81,7 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
         {
             Root = tree.Instances[0].IsRoot ? null : tree.Instances[0].RootInstanceId,
             Blocked = tree.Blocked,
+            IsCleaningUp = !line.IsOver && tree.Journal.Any(entry => entry.EventName == IAbandonedBodyHandler.EndingEvent),
             Missed = tree.Journal.FirstOrDefault(entry => entry.EventName == MissedResult)?.Message,
             Warnings = [.. tree.Journal.Where(entry => entry.EventName == Warning).Select(entry => entry.Message ?? "").Distinct()],
         };
@@ -93,6 +101,8 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
     public static string? Noted(ActivityExecutionRecord execution, string key) => Text(JournalOf(execution), key);
 
     public static bool IsSkipped(ActivityExecutionRecord execution) => JournalOf(execution)?[DurableActivity.SkippedKey] is not null;
+
+    public static bool IsTimeLimit(Incident incident) => incident.ExceptionType == typeof(RunTimedOutException).FullName;
 
     private static JsonObject? JournalOf(ActivityExecutionRecord execution) =>
         execution.Payload is null ? null : JsonNode.Parse(execution.Payload) as JsonObject;

@@ -32,8 +32,17 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
     /// <summary>A scheduled run that found no cluster to work on.</summary>
     public bool IsIdle { get; init; }
 
+    /// <summary>The run has failed at its time limit. Lists of runs do not know it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsTimedOut { get; init; }
+
     [JsonIgnore]
-    public string StatusText => IsIdle ? "nothing to do" : Status;
+    public string StatusText => this switch
+    {
+        { IsIdle: true } => "nothing to do",
+        { IsTimedOut: true } => "timed out",
+        _ => Status,
+    };
 
     [JsonIgnore]
     public bool IsOver => FinishedAt is not null;
@@ -126,28 +135,6 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
         var filter = new InstanceFilter { Ids = candidates, Idle = new(true, MayIdle), Take = candidates.Count };
         return [.. (await instances.ListAsync(filter, cancellationToken)).Items.Select(run => run.Id)];
     }
-}
-
-internal sealed record RunAction(string Name, string Label, string Summary, Func<RunLine, bool> IsOffered,
-    Func<IWorkflowRuntime, string, CancellationToken, Task> ActAsync)
-{
-    /// <summary>Whether it also acts on other runs whose open incidents have the same cause.</summary>
-    public bool IncludesAlike { get; init; }
-
-    public static IReadOnlyList<RunAction> All { get; } =
-    [
-        new("retry", "Retry", "Tries the steps of open incidents again, with a fresh deadline.", run => run.Incidents > 0,
-            (runtime, run, token) => runtime.RetryAsync(run, cancellationToken: token)),
-        new("retry-alike", "Retry all with this cause", "Tries the steps of all open incidents with the same cause again, in every run.",
-            run => run.Incidents > 0, (runtime, run, token) => runtime.RetryAsync(run, cancellationToken: token)) { IncludesAlike = true },
-        new("skip", "Skip", "Lets the steps of open incidents count as done.", run => run.Incidents > 0,
-            (runtime, run, token) => runtime.SkipAsync(run, cancellationToken: token)),
-        new("pause", "Pause", "Starts no further step; what runs now ends first.", run => !run.IsOver && !run.IsPaused,
-            (runtime, run, token) => runtime.PauseAsync(run, token)),
-        new("resume", "Resume", "Continues after a pause.", run => run.IsPaused, (runtime, run, token) => runtime.ResumeAsync(run, token)),
-        new("cancel", "Cancel", "Ends the run and its child runs, and releases its locks. A restore first reaches a safe point.",
-            run => !run.IsOver, (runtime, run, token) => runtime.CancelAsync(run, token)),
-    ];
 }
 
 /// <summary><c>run</c>, <c>events</c> and <c>cluster</c> are for programs, <c>page</c> and <c>viewer</c> for people.</summary>

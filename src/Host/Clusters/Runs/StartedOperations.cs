@@ -21,7 +21,7 @@ internal static class StartedOperations
         IWorkflowInstances instances, RunTree tree, CancellationToken token)
     {
         var keys = tree.Executions
-            .Where(step => step.ActivityType == $"Masterplan.{nameof(RunOperation)}")
+            .Where(StartsOperation)
             .SelectMany(step => KeysOf(step.InstanceId, step.Id, tree.Incidents));
 
         var started = new List<WorkflowInstance>();
@@ -29,6 +29,18 @@ internal static class StartedOperations
             started.AddRange((await instances.ListAsync(new() { IdempotencyKey = key }, token)).Items);
         return started;
     }
+
+    /// <summary>The last operation that a step has started, if any.</summary>
+    public static async Task<WorkflowInstance?> FindAsync(IWorkflowInstances instances, ActivityExecutionRecord step)
+    {
+        if (!StartsOperation(step))
+            return null;
+
+        var key = await CurrentKeyAsync(instances, step.InstanceId, step.Id, CancellationToken.None);
+        return (await instances.ListAsync(new() { IdempotencyKey = key })).Items.SingleOrDefault();
+    }
+
+    private static bool StartsOperation(ActivityExecutionRecord step) => step.ActivityType == $"Masterplan.{nameof(RunOperation)}";
 
     private static List<string> KeysOf(string instance, string execution, IEnumerable<Incident> incidents)
     {

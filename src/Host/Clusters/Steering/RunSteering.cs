@@ -21,11 +21,11 @@ internal sealed partial class RunSteering(
         var run = RunLine.Of(await instances.GetAsync(id, cancellationToken),
             (await instances.IncidentsAsync(id, cancellationToken: cancellationToken)).Count);
         if (!action.IsOffered(run))
-            throw new RunStateException(id, $"Run '{id}' cannot be asked to {action.Name}: it {How(run)}.");
+            throw new RunStateException(id, $"Run '{id}' cannot be asked to {action.Verb}: it {How(run)}.");
         if (action.Name == "skip")
             await access.CheckSkipAsync(user, id, cancellationToken);
         var all = action.IncludesAlike ? await AlikeAsync(id, cancellationToken) : [id];
-        if (action.Name is not ("pause" or "cancel"))
+        if (action.Verb is not ("pause" or "cancel"))
             await RefuseConflictsAsync(all, cancellationToken);
         foreach (var one in all)
             await action.ActAsync(runtime, one, cancellationToken);

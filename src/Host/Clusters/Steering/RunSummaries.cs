@@ -44,6 +44,8 @@ internal sealed class RunSummaries(
             Blocked = detail.Blocked,
             Missed = detail.Missed,
             Problem = detail.Problem,
+            IsTimedOut = detail.Run.IsTimedOut,
+            IsCleaningUp = detail.IsCleaningUp,
             IsIdle = detail.Run.IsIdle,
             Warnings = detail.Warnings,
             Report = Operation.Find(run.DefinitionId) is ReportingOperation reporting

@@ -31,7 +31,7 @@ internal sealed class ClusterTimeline(
     private static readonly string[] Interventions =
     [
         "Release a lock", "Take the reboot lock", "Store a secret", "Delete a secret", "Log in to a registry", "Log out of a registry",
-        "Fetch a backup", "Log in to a node", "Open a node's console", .. RunAction.All.Select(action => $"{action.Label} a run"),
+        "Fetch a backup", "Log in to a node", "Open a node's console", .. RunAction.All.Select(action => action.Audited),
     ];
 
     public async Task<IReadOnlyList<TimelineEntry>> ReadAsync(ClusterRow cluster, CancellationToken cancellationToken)

@@ -34,7 +34,7 @@ public sealed record Status(Tone Tone, string Text)
         { Incidents: > 0, IsOver: false } or { Status: RunLine.Suspended } => Bad("suspended"),
         { IsIdle: true } => Idle(run.StatusText),
         { Status: "succeeded" } => Good("succeeded"),
-        { Status: "failed" } => Bad("failed"),
+        { Status: "failed" } => Bad(run.StatusText),
         { Status: "cancelled" } => Idle("cancelled"),
         { IsPaused: true } => Warn("paused"),
         _ => Busy("running"),

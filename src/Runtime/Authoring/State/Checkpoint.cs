@@ -37,6 +37,9 @@ internal sealed class Checkpoint(InstanceRow instance)
 
     public List<RunEvent> Events { get; } = [];
 
+    /// <summary>The version of its definition with which the run continues.</summary>
+    public DefinitionRow? NewVersion { get; set; }
+
     public bool Release { get; set; }
 
     /// <summary>Set by the store: other runs that have work after this commit.</summary>

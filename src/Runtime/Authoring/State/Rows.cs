@@ -98,7 +98,7 @@ internal enum WorkItemKind
     /// <summary>A dispatched run has ended. Resumes the activity execution <c>TargetId</c>.</summary>
     ChildEnded,
 
-    /// <summary>Runs the faulted activity execution <c>TargetId</c> again, or all of them.</summary>
+    /// <summary>Runs the faulted activity execution <c>TargetId</c> again, or all of them. A payload names the version.</summary>
     Retry,
 
     /// <summary>Completes the faulted activity execution <c>TargetId</c>, or all of them.</summary>
@@ -109,6 +109,9 @@ internal enum WorkItemKind
     Pause,
 
     Resume,
+
+    /// <summary>Accompanies a forced cancel.</summary>
+    SkipCleanUps,
 }
 
 /// <summary>A request to a run, stored until the checkpoint that handles it. The payload is the input as JSON.</summary>

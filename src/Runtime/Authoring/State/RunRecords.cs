@@ -27,4 +27,8 @@ public sealed record Incident(string Id, string InstanceId, string RootInstanceI
 
     /// <summary>What the step has worked on. Null unless the exception's Data has this key.</summary>
     public string? Subject { get; init; }
+
+    /// <summary>While the incident is open: the published version of its workflow, if that is newer than the run's.</summary>
+    [System.ComponentModel.DataAnnotations.Schema.NotMapped]
+    public int? NewerVersion { get; init; }
 }

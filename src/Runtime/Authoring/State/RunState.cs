@@ -32,6 +32,13 @@ internal sealed class ContextState
     /// <summary>The step has stopped the run with a no. No other branch may cancel it, even during a retry.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsStop { get; set; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public CleanUpPhase CleanUp { get; set; }
+
+    /// <summary>The execution is no child of its parent any more. It stays for its own clean-up, or as the scope of one.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsDetached { get; set; }
 }
 
 /// <summary>Holds JSON, so that a value is the same before and after it is stored.</summary>

@@ -12,6 +12,7 @@ internal sealed class WorkflowGraph
         Root = root;
         RecordsOutputs = recordsOutputs;
         Add(root);
+        HasCleanUp = Nodes.Any(node => node.Activity is ICleansUp);
     }
 
     public ActivityNode Root { get; }
@@ -20,6 +21,8 @@ internal sealed class WorkflowGraph
 
     /// <summary>True if an expression reads outputs of activities, so that they must be recorded.</summary>
     public bool RecordsOutputs { get; }
+
+    public bool HasCleanUp { get; }
 
     public IEnumerable<ActivityNode> Nodes => _byNodeId.Values;
 

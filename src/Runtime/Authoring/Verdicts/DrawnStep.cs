@@ -37,6 +37,11 @@ internal sealed partial record DrawnStep(JsonObject Node)
     /// <summary>From the innermost to the root.</summary>
     public IEnumerable<DrawnStep> Containers => Container is { } inner ? inner.Containers.Prepend(inner) : [];
 
+    /// <summary>No container takes over the failure of a clean-up.</summary>
+    public bool HasPathForFailure =>
+        Next.Any(next => next.Port == IMayFail.Port)
+        || (Container is { } container && container.Node["cleanUp"] != Node && container.HasPathForFailure);
+
     private DrawnStep? Container
     {
         get

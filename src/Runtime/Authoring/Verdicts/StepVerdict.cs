@@ -40,4 +40,7 @@ public sealed record StepVerdict(string Good, params IReadOnlyList<string> Bad)
 
 /// <summary>A step has ended with a bad outcome that its workflow does not handle.</summary>
 public sealed class UnhandledOutcomeException(string outcome, string reason)
-    : Exception($"{reason.TrimEnd('.')}. The run stops, because nothing handles the outcome '{outcome}'.");
+    : Exception($"{reason.TrimEnd('.')}. The run stops, because nothing handles the outcome '{outcome}'.")
+{
+    internal string Reason { get; } = reason;
+}

@@ -8,6 +8,7 @@ public sealed class VerdictHandling
 
     private readonly ILookup<string, string> _next;
     private readonly bool _mayAccept;
+    private readonly bool _isCaught;
 
     /// <summary>The step is a node of its whole definition.</summary>
     public VerdictHandling(JsonObject step, StepVerdict verdict)
@@ -16,6 +17,7 @@ public sealed class VerdictHandling
         (Step, Verdict) = (drawn.Name, verdict);
         _next = drawn.Next.ToLookup(next => next.Port, next => next.Target.Name);
         _mayAccept = verdict.AcceptedBy.Any(drawn.MayBeSwitchedOn);
+        _isCaught = !verdict.IsFinal && drawn.HasPathForFailure;
 
         var outputs = verdict.Outputs.Select(name => new DrawnOutput(drawn, name)).ToList();
         var readings = outputs.SelectMany(output => output.Readings()).ToList();
@@ -47,7 +49,7 @@ public sealed class VerdictHandling
 
     /// <summary>The bad outcomes that stop the run.</summary>
     public IReadOnlyList<string> Stopping =>
-        [.. Verdict.Bad.Where(outcome => OutcomesAfter(outcome, _mayAccept) is null)];
+        [.. Verdict.Bad.Where(outcome => !_isCaught && OutcomesAfter(outcome, _mayAccept) is null)];
 
     public bool Connects(string port) => _next.Contains(port);
 

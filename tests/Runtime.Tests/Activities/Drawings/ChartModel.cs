@@ -23,11 +23,17 @@ internal sealed class ChartModel(Drawing drawing, RunModel run, Visit? owner)
 
     public void Begin() => Start(new(this, drawing.Steps[0], null, null));
 
+    public bool Connects(Visit visit, string port) => _paths.Outgoing(visit.Step.Id).Any(line => line.Port == port);
+
+    public bool HasWonRace(Visit visit) => visit is { Step.Mode: "Race", By: { } line } && _paths.EntersJoin(line);
+
+    public void Cancel(Func<Visit, bool> isLoser) => Active.Where(isLoser).OrderBy(visit => visit.Number).ToList().ForEach(run.Cancel);
+
     public void Enter(Visit visit)
     {
-        if (visit is not { Step.Mode: "Race", By: { } line } || !_paths.EntersJoin(line))
+        if (!HasWonRace(visit))
             return;
-        Active.FindAll(other => IsOnBranch(other, RoundOf(visit))).ForEach(run.Cancel);
+        Cancel(other => IsOnBranch(other, RoundOf(visit)));
         _arrivals.RemoveAll(other => IsOnBranch(other, RoundOf(visit)));
         Settle();
     }
@@ -51,7 +57,7 @@ internal sealed class ChartModel(Drawing drawing, RunModel run, Visit? owner)
     public void End()
     {
         var stuck = Waiting.Where(IsLast).DistinctBy(RoundOf).ToList();
-        Active.ToList().ForEach(run.Cancel);
+        Cancel(_ => true);
         _arrivals.Clear();
         stuck.ForEach(Report);
     }
@@ -81,7 +87,7 @@ internal sealed class ChartModel(Drawing drawing, RunModel run, Visit? owner)
         _closed.Add(RoundOf(arrival));
         run.Marks.Add(IsSatisfied(arrival) ? arrival.Step.Mode : "bypassed");
         if (arrival.Step.Mode == "Race")
-            Active.FindAll(other => other.HasStarted && IsOnBranch(other, RoundOf(arrival))).ForEach(run.Cancel);
+            Cancel(other => other.HasStarted && !run.HasStop(other) && IsOnBranch(other, RoundOf(arrival)));
         if (IsSatisfied(arrival))
             Start(arrival);
     }
@@ -140,5 +146,17 @@ internal sealed class Visit(ChartModel chart, Step step, Line? by, Visit? previo
 
     public int Items { get; set; }
 
+    /// <summary>The flowchart that runs inside the step: its body, or later its clean-up.</summary>
     public ChartModel? Body { get; set; }
+
+    public bool OwesCleanUp { get; set; }
+
+    public bool IsCleaningUp { get; set; }
+
+    public string Outcome { get; set; } = "Done";
+
+    /// <summary>The step itself, and the steps around it.</summary>
+    public IEnumerable<Visit> Path => chart.Owner is null ? [this] : chart.Owner.Path.Prepend(this);
+
+    public Visit? Loop => Path.FirstOrDefault(one => one.Step.Kind == Kind.ForEach);
 }

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.Verdicts;
 using static Masterplan.Runtime.Tests.Flow;
 
 namespace Masterplan.Runtime.Tests.Activities.Drawings;
@@ -47,11 +48,13 @@ internal sealed record Drawing(List<Step> Steps, List<Line> Lines)
     private static IEnumerable<Step> Simpler(Step step)
     {
         if (step.Kind != Kind.Work)
-            yield return step with { Kind = Kind.Work, Body = null };
+            yield return step with { Kind = Kind.Work, Body = null, CleanUp = null };
         if (step.Mode != "None")
             yield return step with { Mode = "None" };
         foreach (var body in step.Body?.Smaller() ?? [])
             yield return step with { Body = body };
+        foreach (var cleanUp in step.CleanUp?.Smaller() ?? [])
+            yield return step with { CleanUp = cleanUp };
     }
 
     private Drawing Without(Step step)
@@ -81,11 +84,17 @@ internal enum Kind
     ForEach,
     Break,
     End,
+    Always,
+    Limited,
 }
 
 /// <summary>The plan has the outcomes of each execution, as in <c>Again,Yes+Done</c>. Its last entry repeats.</summary>
 internal sealed record Step(string Id, Kind Kind, string Mode = "None", string Plan = "Done", Drawing? Body = null)
 {
+    public Drawing? CleanUp { get; init; }
+
+    public bool IsAlways => Kind is Kind.Always or Kind.Limited;
+
     public static string[] OutcomesOf(string plan, int execution)
     {
         var entries = plan.Split(',');
@@ -102,6 +111,8 @@ internal sealed record Step(string Id, Kind Kind, string Mode = "None", string P
             Kind.Child => Activity(
                 "Elsa.DispatchWorkflow", Id, ("workflowDefinitionId", Literal(Drawing.ChildId)), ("waitForCompletion", Literal(true))),
             Kind.ForEach => Activity("Elsa.ForEach", Id, ("items", Literal(new JsonArray(1, 2))), ("body", Body!.ToJson($"Chart{Id}"))),
+            Kind.Always or Kind.Limited =>
+                Always(Id, Body!.ToJson($"Chart{Id}"), CleanUp?.ToJson($"CleanUp{Id}"), Kind == Kind.Limited ? "1d" : ""),
             Kind.Break or Kind.End => Activity($"Elsa.{Kind}", Id),
             _ => Activity("Test.PlannedStep", Id, ("plan", Literal(Plan)), ("failsOnce", Literal(Kind == Kind.Fault))),
         };
@@ -112,15 +123,17 @@ internal sealed record Step(string Id, Kind Kind, string Mode = "None", string P
 
     public override string ToString()
     {
-        string[] settings = [$"{Kind}", Mode, Plan, $"{Body}"];
+        string[] settings = [$"{Kind}", Mode, Plan, $"{Body}", CleanUp is null ? "" : $"then {CleanUp}"];
         return $"{Id}({string.Join(' ', settings.Except(["Work", "None", "Done", ""]))})";
     }
 }
 
 [Activity("Test", "Test")]
-[FlowNode("Done", "Yes", "No", "Again")]
-public sealed class PlannedStep : Activity
+[FlowNode("Done", "Yes", "No", "Again", "Failed", "Timed out")]
+public sealed class PlannedStep : Activity, IMayFail
 {
+    public Output<string> Error { get; set; } = default!;
+
     public Input<string> Plan { get; set; } = new("Done");
 
     public Input<bool> FailsOnce { get; set; } = new(false);

@@ -1,7 +1,7 @@
 namespace Masterplan.Runtime.Tests.Activities.Drawings;
 
 /// <summary>Nests decisions, forks and loops, then adds connections across them. Each loop takes the port Again, so it ends.</summary>
-internal sealed class DrawingGenerator(Random random, string prefix)
+internal sealed class DrawingGenerator(Random random, string prefix, bool hasFailures = false)
 {
     private readonly List<Step> _steps = [];
     private readonly List<Line> _lines = [];
@@ -10,10 +10,27 @@ internal sealed class DrawingGenerator(Random random, string prefix)
 
     public static Drawing Of(int seed) => new DrawingGenerator(new Random(seed), "s").Draw(size: 4 + (seed % 6));
 
+    public static Drawing WithFailures(int seed) =>
+        new DrawingGenerator(new Random(seed), "s", hasFailures: true).Draw(size: 3 + (seed % 5));
+
+    private Drawing Inner(char part, int size) => new DrawingGenerator(random, $"{prefix}{_steps.Count}{part}", hasFailures).Draw(size);
+
+    private List<Line> Failure(List<Line> open, int size)
+    {
+        var kind = prefix.Length > 3 ? Kind.Fault : Pick(Kind.Fault, Kind.Always, Kind.Always, Kind.Limited, Kind.Limited);
+        var body = kind == Kind.Fault ? null : Inner('b', size);
+        var cleanUp = body is null || random.Next(6) == 0 ? null : Inner('c', random.Next(3));
+        var id = Add(open, kind, body: body);
+        _steps[^1] = _steps[^1] with { CleanUp = cleanUp };
+
+        string[] ports = kind == Kind.Limited ? ["Failed", "Timed out"] : ["Failed"];
+        return [.. Port(id), .. ports.Where(_ => random.Next(2) == 0).SelectMany(port => Block(Port(id, port), random.Next(2)))];
+    }
+
     private Drawing Draw(int size)
     {
         Add(Block([], size), Pick(Kind.Work, Kind.Work, Kind.End));
-        for (var i = random.Next(4); i > 0; i--)
+        for (var i = random.Next(4); i > 0 && _lines.Count > 0; i--)
             AddCrossing();
         return new(_steps, [.. _lines.Distinct().OrderBy(_ => random.Next())]);
     }
@@ -23,6 +40,8 @@ internal sealed class DrawingGenerator(Random random, string prefix)
     {
         if (size <= 0)
             return open;
+        if (hasFailures && random.Next(4) == 0)
+            return Failure(open, size);
         if (size == 1)
             return Port(Add(open, Pick(Kind.Work, Kind.Work, Kind.Wait, Kind.Wait, Kind.Join, Kind.Fault, Kind.Child)));
         var part = random.Next(1, size);
@@ -33,7 +52,7 @@ internal sealed class DrawingGenerator(Random random, string prefix)
             4 => Branches(Add(open, Kind.Fork, "Yes+No"), "Yes", "No"),
             5 or 6 => Branches(Add(open, Kind.Work), "Done", "Done"),
             7 => SideBranch(open, size),
-            8 when !IsBody => Port(Add(open, Kind.ForEach, body: new DrawingGenerator(random, $"s{_steps.Count}b").Draw(size - 1))),
+            8 when !IsBody => Port(Add(open, Kind.ForEach, body: Inner('b', size - 1))),
             8 => SideBranch(open, size),
             _ => Loop(open, size),
         };

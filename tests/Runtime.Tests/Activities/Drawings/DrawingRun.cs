@@ -26,6 +26,8 @@ internal sealed class DrawingRun(TestRuntime runtime, string id, int seed, doubl
             if (_isIdle)
                 await ContinueAsync(_trace.ChooseWaiting());
             await ExecuteUntilCrashAsync();
+            if (_isIdle && _trace.Entries is not [.., "finished"])
+                await EndCancelledChildrenAsync();
         }
 
         return _trace.Entries;
@@ -48,6 +50,15 @@ internal sealed class DrawingRun(TestRuntime runtime, string id, int seed, doubl
         _isIdle = true;
         await Runner.RunAsync(slot, stopping.Token);
         runtime.Services.GetRequiredService<StoreHealth>().StuckBy(id).ShouldBeNull();
+    }
+
+    private async Task EndCancelledChildrenAsync()
+    {
+        while (_trace.CancelledChildren.TryDequeue(out var child))
+        {
+            await Runner.RunAsync(new RunSlot(child), Token);
+            _isIdle = false;
+        }
     }
 
     private async Task ContinueAsync(RunEvent step)

@@ -23,6 +23,15 @@ public sealed class FlowchartModelTests
     public Task Runtime_matches_the_model_in_20000_drawings(int firstSeed) => CompareAsync(firstSeed);
 
     [Fact]
+    [Trait("Length", "short")]
+    public Task Runtime_matches_the_model_in_150_drawings_with_failures() => CompareFailuresAsync(0, count: 150);
+
+    [Theory]
+    [Trait("Length", "long")]
+    [MemberData(nameof(FirstSeeds))]
+    public Task Runtime_matches_the_model_in_6000_drawings_with_failures(int firstSeed) => CompareFailuresAsync(firstSeed, count: 150);
+
+    [Fact]
     public async Task Failure_shrinks_to_a_small_drawing()
     {
         static bool Fails(Drawing drawing) => HasMeaning(drawing) && new RunModel(drawing, 0).Marks.Contains("stuck");
@@ -33,22 +42,31 @@ public sealed class FlowchartModelTests
         small.Steps.Count.ShouldBeLessThan(5);
     }
 
-    private static async Task CompareAsync(int firstSeed)
+    private static Task CompareAsync(int firstSeed) => CompareAsync(
+        Enumerable.Range(firstSeed, Batch),
+        DrawingGenerator.Of,
+        [.. Enum.GetNames<Kind>().Except(["Always", "Limited"]), "None", "Stream", "Merge", "Converge", "Race", "Cascade", "stuck", "bypassed"]);
+
+    private static Task CompareFailuresAsync(int firstSeed, int count) => CompareAsync(
+        Enumerable.Range(firstSeed, count),
+        DrawingGenerator.WithFailures,
+        ["clean-up when Done", "clean-up when Failed", "clean-up when Timed out", "clean-up when cancelled"]);
+
+    private static async Task CompareAsync(IEnumerable<int> seeds, Func<int, Drawing> draw, string[] situations)
     {
         await using var runtime = await TestRuntime.StartAsync(works: false);
         var child = Definition(Drawing.ChildId, Activity("Elsa.Start", "Start"));
         await runtime.Definitions.ImportAsync(child.ToJsonString(), TestContext.Current.CancellationToken);
         var marks = new HashSet<string>();
-        foreach (var seed in Enumerable.Range(firstSeed, Batch))
+        foreach (var seed in seeds)
         {
-            var drawing = DrawingGenerator.Of(seed);
+            var drawing = draw(seed);
             if (await DifferenceAsync(drawing, seed) is null)
                 continue;
             var small = await drawing.ShrinkAsync(async one => HasMeaning(one) && await DifferenceAsync(one, seed) is not null);
             Assert.Fail($"Seed {seed}: {small}\n{await DifferenceAsync(small, seed)}");
         }
 
-        string[] situations = [.. Enum.GetNames<Kind>(), "None", "Stream", "Merge", "Converge", "Race", "Cascade", "stuck", "bypassed"];
         situations.ShouldBeSubsetOf(marks);
 
         async Task<string?> DifferenceAsync(Drawing drawing, int seed)
@@ -65,5 +83,5 @@ public sealed class FlowchartModelTests
     }
 
     private static bool HasMeaning(Drawing drawing) =>
-        new Paths(drawing).HasMeaning() && drawing.Steps.TrueForAll(step => step.Body is null || HasMeaning(step.Body));
+        new Paths(drawing).HasMeaning() && drawing.Steps.SelectMany(step => new[] { step.Body, step.CleanUp }).OfType<Drawing>().All(HasMeaning);
 }

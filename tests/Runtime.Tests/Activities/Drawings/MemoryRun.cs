@@ -33,13 +33,17 @@ internal sealed class MemoryRun
     {
         var (trace, crashes) = (new RunTrace(seed), new Random(seed));
         var workflow = Restore([]);
-        while (!trace.IsEndless && (workflow.Pending.Count > 0 || trace.HasWaiting))
+        while (!trace.IsEndless && (StepOrder.Next(workflow) is not null || trace.HasWaiting))
         {
             var invoker = new ActivityInvoker(workflow, Get<StoreEngine>(), Get<RuntimeOptions>(), Get<RunEventHub>());
-            if (workflow.Pending.Count > 0)
-                await invoker.ExecuteAsync(workflow.Pending.Values.First());
+            if (StepOrder.Next(workflow) is { } next)
+                await invoker.ExecuteAsync(next);
             else
                 await ContinueAsync(workflow, invoker, trace.ChooseWaiting());
+            var unwinder = new RunUnwinder(workflow, invoker, Get<RuntimeStore>());
+            while (unwinder.NextBody is { } body)
+                await unwinder.EndAsync(body);
+            await unwinder.SettleAsync();
             Commit(workflow, trace);
             if (crashes.NextDouble() < crashChance)
                 workflow = Restore(workflow.BookmarkList);

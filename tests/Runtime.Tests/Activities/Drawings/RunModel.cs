@@ -1,10 +1,17 @@
 namespace Masterplan.Runtime.Tests.Activities.Drawings;
 
-/// <summary>Executes steps first in, first out. Whenever all of them wait, the seed chooses the one that continues.</summary>
+/// <summary>
+/// Executes steps first in, first out. Whenever all of them wait, the seed chooses the one that continues, or the limit that strikes.
+/// </summary>
 internal sealed class RunModel
 {
-    private readonly List<(Visit Visit, Action Execute)> _queue = [];
-    private readonly List<Visit> _waiting = [];
+    private readonly List<Work> _queue = [];
+    private readonly List<Work> _waiting = [];
+    private readonly List<Visit> _stops = [];
+
+    /// <summary>Cancelled steps that still clean up.</summary>
+    private readonly List<Visit> _leaving = [];
+
     private readonly Dictionary<string, int> _executions = [];
     private int _visits;
 
@@ -13,13 +20,14 @@ internal sealed class RunModel
         var random = new Random(seed);
         new ChartModel(drawing, this, owner: null).Begin();
         while (_queue.Count + _waiting.Count > 0)
-            if (_queue is [var (_, execute), ..])
-            {
-                _queue.RemoveAt(0);
-                execute();
-            }
-            else
-                Complete(_waiting[random.Next(_waiting.Count)]);
+        {
+            var next = _queue.Find(MayStart) ?? _waiting[random.Next(_waiting.Count)];
+            _queue.Remove(next);
+            _waiting.Remove(next);
+            next.Do();
+        }
+
+        Trace.Add("finished");
     }
 
     /// <summary>The steps in the order in which they complete, wait (?) or have an incident (!).</summary>
@@ -28,71 +36,176 @@ internal sealed class RunModel
     /// <summary>The situations that the run has reached.</summary>
     public HashSet<string> Marks { get; } = [];
 
-    public void Enqueue(Visit visit)
-    {
-        visit.Number = ++_visits;
-        _queue.Add((visit, () => Execute(visit)));
-    }
+    public void Enqueue(Visit visit) => Enqueue(visit, () => Execute(visit));
+
+    public bool HasStop(Visit visit) => _stops.Exists(stop => stop.Path.Contains(visit));
 
     public void Cancel(Visit visit)
     {
-        visit.Body?.Active.ToList().ForEach(Cancel);
         visit.Chart.Active.Remove(visit);
-        _queue.RemoveAll(entry => entry.Visit == visit);
-        _waiting.Remove(visit);
+        if (visit.OwesCleanUp)
+            CleanUp(visit, "cancelled");
+        if (visit.IsCleaningUp)
+            _leaving.Add(visit);
+        else
+            Halt(visit);
+    }
+
+    private void Halt(Visit visit)
+    {
+        visit.Body?.Cancel(_ => true);
+        visit.Body = null;
+        _queue.RemoveAll(work => work.Visit == visit);
+        _waiting.RemoveAll(work => work.Visit == visit);
+        _stops.Remove(visit);
+    }
+
+    private void Enqueue(Visit visit, Action execute)
+    {
+        (visit.Number, visit.HasStarted) = (++_visits, false);
+        _queue.Add(new(visit, () =>
+        {
+            visit.HasStarted = true;
+            visit.Chart.Enter(visit);
+            execute();
+        }));
+    }
+
+    private bool MayStart(Work work)
+    {
+        var visit = work.Visit;
+        var innermost = _leaving.Where(one => !_leaving.Exists(other => other != one && other.Path.Contains(one)));
+        if (_leaving.Count > 0 && !innermost.Intersect(visit.Path).Any())
+            return false;
+        if (visit is { Step.Kind: Kind.Break, Loop: { } loop })
+            return !HasStop(loop);
+
+        var cancelsOthers = !visit.HasStarted && (visit.Step.Kind is Kind.End or Kind.Break || visit.Chart.HasWonRace(visit));
+        return !cancelsOthers || !_stops.SelectMany(stop => stop.Path).Any(stop => stop.Chart == visit.Chart);
     }
 
     private void Execute(Visit visit)
     {
-        visit.HasStarted = true;
-        visit.Chart.Enter(visit);
-        Marks.Add(visit.IsStuck ? "stuck" : $"{visit.Step.Kind}");
-        if (visit.IsStuck || visit.Step.Kind == Kind.Fault)
-            Wait(visit, '!');
-        else if (visit.Step.Kind is Kind.Wait or Kind.Child)
-            Wait(visit, '?');
-        else if (visit.Step.Kind == Kind.ForEach)
+        var step = visit.Step;
+        Marks.Add(visit.IsStuck ? "stuck" : $"{step.Kind}");
+        if (visit.IsStuck)
+            Incident(visit);
+        else if (step.Kind == Kind.Fault)
+            Fail(visit);
+        else if (step.Kind is Kind.Wait or Kind.Child)
+            Wait(visit, '?', () => Complete(visit));
+        else if (step.Kind == Kind.ForEach)
             NextItem(visit);
+        else if (step.IsAlways)
+            BeginBody(visit);
         else
             Complete(visit);
     }
 
-    private void Wait(Visit visit, char sign)
+    private void Wait(Visit visit, char sign, Action then)
     {
         Trace.Add(visit.Step.Id + sign);
-        _waiting.Add(visit);
+        _waiting.Add(new(visit, then));
+    }
+
+    private void Fail(Visit visit)
+    {
+        var taker = visit.Path.TakeWhile(one => !one.IsCleaningUp).FirstOrDefault(one => one.Chart.Connects(one, "Failed"));
+        if (taker is null)
+            Incident(visit);
+        else if (taker == visit)
+            Complete(visit, ["Failed"]);
+        else
+            EndBody(taker, "Failed");
+    }
+
+    /// <summary>A person retries a step that fails once, and skips all others.</summary>
+    private void Incident(Visit visit)
+    {
+        if (visit.Step.IsAlways)
+            _stops.Add(visit);
+        if (visit is { Step.Kind: Kind.Fault, IsStuck: false })
+            Wait(visit, '!', () => Enqueue(visit, () => Complete(visit)));
+        else
+            Wait(visit, '!', () => Complete(visit, ["Done"]));
+    }
+
+    private void Open(Visit owner, Drawing drawing)
+    {
+        owner.Body = new ChartModel(drawing, this, owner);
+        _queue.Add(new(owner, owner.Body.Begin));
     }
 
     private void NextItem(Visit loop)
     {
-        loop.Body = new ChartModel(loop.Step.Body!, this, loop);
         if (loop.Items++ < Drawing.Items)
-            _queue.Add((loop, loop.Body.Begin));
+            Open(loop, loop.Step.Body!);
         else
             Complete(loop);
     }
 
-    /// <summary>A stuck join is skipped, so it does nothing and has the outcome Done.</summary>
-    private void Complete(Visit visit)
+    private void BeginBody(Visit always)
+    {
+        always.OwesCleanUp = true;
+        Open(always, always.Step.Body!);
+        if (always.Step.Kind == Kind.Limited)
+            Wait(always, '?', () => EndBody(always, "Timed out"));
+    }
+
+    private void EndBody(Visit always, string outcome)
+    {
+        CleanUp(always, outcome);
+        if (!always.IsCleaningUp)
+            EndCleanUp(always);
+    }
+
+    private void CleanUp(Visit always, string outcome)
+    {
+        Halt(always);
+        Marks.Add($"clean-up when {outcome}");
+        (always.Outcome, always.OwesCleanUp, always.IsCleaningUp) = (outcome, false, always.Step.CleanUp is not null);
+        if (always.IsCleaningUp)
+            Open(always, always.Step.CleanUp!);
+    }
+
+    private void EndCleanUp(Visit always)
+    {
+        always.IsCleaningUp = false;
+        if (_leaving.Remove(always))
+            return;
+        if (always.Outcome == "Done" || always.Chart.Connects(always, always.Outcome))
+            Complete(always, [always.Outcome]);
+        else
+            Fail(always);
+    }
+
+    private void Complete(Visit visit, string[]? outcomes = null)
     {
         var (chart, step) = (visit.Chart, visit.Step);
         Cancel(visit);
         Trace.Add(step.Id);
         if (step.Kind == Kind.Break)
-            chart.Active.ToList().ForEach(Cancel);
+            Break(visit);
         else if (step.Kind == Kind.End)
             chart.End();
         else
-            chart.Leave(visit, visit.IsStuck ? ["Done"] : NextOutcomes(step));
+            chart.Leave(visit, outcomes ?? NextOutcomes(step));
 
-        if (chart.Active.Count > 0)
+        if (chart.Active.Count > 0 || chart.Owner is not { } owner || owner.Body != chart)
             return;
-        if (chart.Owner is null)
-            Trace.Add("finished");
-        else if (step.Kind == Kind.Break && !visit.IsStuck)
-            Complete(chart.Owner);
+        if (owner.OwesCleanUp)
+            EndBody(owner, "Done");
+        else if (owner.IsCleaningUp)
+            EndCleanUp(owner);
         else
-            NextItem(chart.Owner);
+            NextItem(owner);
+    }
+
+    private void Break(Visit visit)
+    {
+        if (visit is { IsStuck: false, Loop: { Body: not null } loop })
+            Complete(loop);
+        visit.Chart.Cancel(_ => true);
     }
 
     private string[] NextOutcomes(Step step)
@@ -100,4 +213,6 @@ internal sealed class RunModel
         _executions.TryAdd(step.Id, 0);
         return Step.OutcomesOf(step.Plan, _executions[step.Id]++);
     }
+
+    private sealed record Work(Visit Visit, Action Do);
 }

@@ -10,6 +10,8 @@ internal sealed class RunTrace(int seed)
 
     public List<string> Entries { get; } = [];
 
+    public Queue<string> CancelledChildren { get; } = [];
+
     public bool IsEndless => Entries.Count > 5_000;
 
     public bool HasWaiting => _waiting.Count > 0;
@@ -23,7 +25,8 @@ internal sealed class RunTrace(int seed)
 
     public void Note(RunEvent happened)
     {
-        _waiting.RemoveAll(other => other.ActivityInstanceId == happened.ActivityInstanceId);
+        var waited = _waiting.Find(other => other.ActivityInstanceId == happened.ActivityInstanceId);
+        _waiting.Remove(waited!);
         switch (happened.EventName)
         {
             case "Suspended" or "Faulted":
@@ -32,6 +35,9 @@ internal sealed class RunTrace(int seed)
                 break;
             case "Completed" when happened.ActivityType is not ("Elsa.Flowchart" or "Elsa.Workflow"):
                 Entries.Add(happened.ActivityId!);
+                break;
+            case "Canceled" when waited?.Data?.GetValueOrDefault("childInstanceId") is string child:
+                CancelledChildren.Enqueue(child);
                 break;
             case "WorkflowFinished":
                 Entries.Add("finished");

@@ -1,0 +1,58 @@
+using Masterplan.Activities.Records;
+using Masterplan.Runtime.Authoring.Verdicts;
+
+namespace Masterplan.Activities.Scopes;
+
+/// <summary>
+/// The places in a run that have asked for its locks and cordons. A place is the list of the executions around a step that can end early.
+/// </summary>
+internal sealed class BodyClaims(ActivityExecutionContext context, string cluster)
+{
+    public const string Lock = "disruption lock";
+    public const string RebootLock = "reboot lock";
+
+    private string Property => $"Claims on {cluster}";
+
+    /// <summary>Null outside the steps of a run. The claim of a cordon is its node's name.</summary>
+    public static BodyClaims? Of(ClusterScope scope) =>
+        scope is { IsInStep: true, Preview: null } ? new(scope.Context, scope.Cluster) : null;
+
+    public void Note(string claim)
+    {
+        var place = new List<string>();
+        for (var owner = context.ParentActivityExecutionContext; owner is not null; owner = owner.ParentActivityExecutionContext)
+        {
+            if (owner.Activity is IMayFail)
+                place.Add(owner.Id);
+        }
+
+        var all = Read();
+        if (!all.Exists(known => known.Claim == claim && known.Place.SequenceEqual(place)))
+            Write([.. all, new(claim, place)]);
+    }
+
+    public void Forget(string claim) => Remove(known => known.Claim == claim);
+
+    public void ForgetBody(string body) => Remove(known => known.Place.Contains(body));
+
+    /// <summary>Null if no step has noted the claim: a child run has taken it, or the host crashed before the checkpoint.</summary>
+    public bool? IsOnlyOf(string body, string claim)
+    {
+        var takers = Read().FindAll(known => known.Claim == claim);
+        return takers.Count == 0 ? null : takers.TrueForAll(taker => taker.Place.Contains(body));
+    }
+
+    private void Remove(Predicate<Taker> isOver)
+    {
+        var all = Read();
+        if (all.RemoveAll(isOver) > 0)
+            Write(all);
+    }
+
+    private List<Taker> Read() =>
+        JsonSerializer.Deserialize<List<Taker>>(context.WorkflowExecutionContext.GetProperty<string>(Property) ?? "[]")!;
+
+    private void Write(List<Taker> all) => context.WorkflowExecutionContext.SetProperty(Property, JsonSerializer.Serialize(all));
+
+    private sealed record Taker(string Claim, List<string> Place);
+}

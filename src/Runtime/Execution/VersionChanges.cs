@@ -1,0 +1,79 @@
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Json;
+using Masterplan.Runtime.Store;
+
+namespace Masterplan.Runtime.Execution;
+
+/// <summary>Moves a suspended run to another version of its workflow. Steps are found by their ids, and never mapped.</summary>
+internal sealed class VersionChanges(RuntimeStore store, WorkflowGraphs graphs, IServiceProvider services)
+{
+    /// <summary>Why the stored run does not fit the version, or null.</summary>
+    public async Task<string?> RefusalAsync(InstanceRow run, string version)
+    {
+        await using var context = store.Read();
+        var parts = await store.Queries.Parts(context, run.Id).ToListAsync();
+        var graph = await graphs.GetAsync(run.DefinitionVersionId);
+        var workflow = InstanceRestorer.Restore(new(run, parts, [], []), graph, services, CancellationToken.None);
+        return await RefusalAsync(workflow, version);
+    }
+
+    /// <summary>Checks again, because other branches may have continued since the request.</summary>
+    public async Task<bool> TryMoveAsync(WorkflowExecutionContext workflow, string version)
+    {
+        if (await RefusalAsync(workflow, version) is { } refusal)
+        {
+            workflow.RootContext.AddExecutionLogEntry("Warning", refusal);
+            return false;
+        }
+
+        var target = await graphs.RowAsync(workflow.DefinitionId, version, CancellationToken.None);
+        workflow.Checkpoint.NewVersion = target;
+        workflow.RootContext.AddExecutionLogEntry(
+            "Warning", $"The run has moved from version {workflow.Instance.Version} of its workflow to version {target.Version}.");
+        if (!workflow.Graph.RecordsOutputs && (await graphs.GetAsync(version)).RecordsOutputs)
+            await RecoverOutputsAsync(workflow);
+        return true;
+    }
+
+    private static IQueryable<ActivityExecutionRecord> Finished(RuntimeDbContext context, string run) =>
+        context.Executions.AsNoTracking().Where(record => record.InstanceId == run && record.Status == ActivityStatus.Completed);
+
+    private async Task<string?> RefusalAsync(WorkflowExecutionContext workflow, string version)
+    {
+        await using var context = store.Read();
+        var finished = await Finished(context, workflow.Id).Select(record => record.NodeId).Distinct().ToHashSetAsync();
+        List<string> obstacles;
+        try
+        {
+            obstacles = [.. new VersionFit(workflow, await graphs.GetAsync(version), finished).Obstacles()];
+        }
+        catch (DefinitionNotFoundException deleted)
+        {
+            obstacles = [deleted.Message];
+        }
+
+        return obstacles.Count == 0
+            ? null
+            : $"Run '{workflow.Id}' does not fit the new version, so nothing was changed. {string.Join(' ', obstacles)}";
+    }
+
+    /// <summary>The new version reads outputs of steps, which the run has kept only in its records.</summary>
+    private async Task RecoverOutputsAsync(WorkflowExecutionContext workflow)
+    {
+        await using var context = store.Read();
+        var records = Finished(context, workflow.Id).Where(record => record.Outputs != null).OrderBy(record => record.CompletedAt);
+        await foreach (var record in records.AsAsyncEnumerable())
+        {
+            if (workflow.Graph.FindByNodeId(record.NodeId) is not { } node)
+                continue;
+
+            var outputs = RuntimeJson.Deserialize<Dictionary<string, object?>>(record.Outputs!)!;
+            workflow.Outputs.ByActivity[workflow.Graph.KeyOf(node.Activity)] = outputs;
+            workflow.Outputs.LastResult = outputs.GetValueOrDefault("Result", workflow.Outputs.LastResult);
+        }
+
+        workflow.Checkpoint.Parts[PartKeys.Outputs] = RuntimeJson.Serialize(workflow.Outputs);
+    }
+}
