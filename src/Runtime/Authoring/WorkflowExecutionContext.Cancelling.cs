@@ -53,6 +53,12 @@ public sealed partial class WorkflowExecutionContext
             Cancel(child);
         if (context.IsCompleted || !Contexts.ContainsKey(context.Id))
             return;
+
+        // After a restore, the journal data has only the subject, and must not replace that of the stored record.
+        var hasRecord = context.Status == ActivityStatus.Faulted || context.Bookmarks.Any();
+        if (hasRecord && context is { Subject: not null, JournalData.Count: 1 })
+            context.JournalData.Clear();
+
         var started = context.Status != ActivityStatus.Pending;
         Pending.Remove(context.State.Sequence);
         context.SetStatus(ActivityStatus.Canceled);

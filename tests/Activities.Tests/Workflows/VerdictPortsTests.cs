@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Definitions;
@@ -39,6 +40,7 @@ public sealed class VerdictPortsTests
             from activity in await ActivitiesAsync()
             where activity.Create() is not IGivesVerdict
             from output in activity.Outputs
+            where output.Name != nameof(IMayFail.Error) || activity.Create() is not IMayFail
             select $"{activity.Name}.{output.Name}";
 
         var unknown = outputs.Except(Data.Split([' ', '\n']));
@@ -55,9 +57,22 @@ public sealed class VerdictPortsTests
         foreach (var activity in judging)
         {
             var verdict = ((IGivesVerdict)activity.Create()).Verdict;
-            activity.Ports.Select(port => port.Name).ShouldBe([verdict.Good, .. verdict.Bad, "Done"], activity.Name);
+            verdict.Bad.Concat(verdict.Success).ShouldBeSubsetOf(activity.Ports.Select(port => port.Name), activity.Name);
             verdict.Outputs.ShouldBeSubsetOf(activity.Outputs.Select(output => output.Name));
         }
+    }
+
+    [Fact]
+    public async Task General_steps_have_the_port_Failed_and_locks_gates_and_quorum_checks_do_not()
+    {
+        var all = await ActivitiesAsync();
+        var general = all.FindAll(one => one.Category == "Actions");
+        var guards = all.FindAll(one => Regex.IsMatch(one.Name, "^(Acquire|Take).*Lock|Gate|Quorum"));
+
+        general.ShouldNotBeEmpty();
+        general.ShouldAllBe(one => one.Create() is IMayFail && one.Ports.Any(port => port.Name == "Failed"));
+        guards.ShouldNotBeEmpty();
+        guards.ShouldAllBe(one => one.Create() is ISafeguard && one.Ports.Count == 0);
     }
 
     private static async Task<List<ActivityDescriptor>> ActivitiesAsync()

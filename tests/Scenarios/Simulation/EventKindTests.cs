@@ -20,6 +20,8 @@ public sealed class EventKindTests
         "own-refusal has failed | upgrade has succeeded")]
     [InlineData(1, "own-drain own-drawing@1; own-drawing host-killed",
         "stopped at the limit of depth | starts own-drawing | killed | stopped at the limit of depth")]
+    [InlineData(1, "own-clean-up; own-clean-up#1; own-clean-up cancel@3; own-clean-up#1 host-killed@3",
+        "cleaned up once | cleaned up once | was cancelled | cleaned up once | killed | cleaned up once")]
     [InlineData(3, "own-runbook#1 etcd-stops@3; own-runbook cancel@4", "own-runbook has succeeded")]
     [InlineData(1, "own-runbook worker-dies@3; own-runbook#1 worker-dies#1@4", "own-runbook has succeeded")]
     public Task A_runbook_keeps_the_promises_beside_other_events(

@@ -159,6 +159,13 @@ public sealed partial class PlantedFaultTests
 
     [Fact]
     [Trait("Length", "long")]
+    [Trait(Breaks, "drawing")]
+    public Task Clean_up_that_does_not_run_is_found() =>
+        ShouldBreakAsync("has completed []", Planted(trial =>
+            FailureEvents.StartAsync(trial.Scene, FailureEvents.Drawing.Replace("cleanUp", "forgotten"))));
+
+    [Fact]
+    [Trait("Length", "long")]
     [Trait(Breaks, "care")]
     public Task Check_that_repairs_and_reports_nothing_is_found() => ShouldBreakAsync(
         "neither repaired nor named", Planted(async trial =>

@@ -5,7 +5,7 @@ using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Claims;
 
-/// <summary>A recovery or teardown repeats its cancel until the run has ended. It cannot wait long for a clean-up.</summary>
+/// <summary>A recovery repeats its cancel until the run has ended. It cannot wait long for a clean-up.</summary>
 internal sealed class OwnCancels(IWorkflowInstances instances, IWorkflowRuntime runtime, AuditLog audit)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);

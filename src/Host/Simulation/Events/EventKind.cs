@@ -21,6 +21,7 @@ internal sealed record EventKind(string Name, Func<Scene, Random, Task<string?>>
         RunbookEvents.OnEachNode,
         RefusalEvents.Unhandled,
         DrawingEvents.Started,
+        FailureEvents.Started,
         .. SteeringEvents.All,
         .. ClusterEvents.All,
         .. MachineEvents.All,
