@@ -10,12 +10,7 @@ internal static class RunbookBench
     private const string Duration = "wall, s";
     private const string Cost = "cpu of the host, s";
 
-    private const string Workflow = """
-        {"definitionId": "each", "inputs": [{"name": "Cluster", "type": "String"}],
-         "root": {"id": "Each", "type": "Masterplan.ForEachNode",
-          "body": {"id": "Work", "type": "Masterplan.RunCommand",
-           "command": {"typeName": "String", "expression": {"type": "Literal", "value": "true"}}}}}
-        """;
+    private static readonly Option<bool> OnlyRead = new("--only-read") { Description = "The loop only reads." };
 
     private static readonly Option<string> Executable =
         new("--program") { Description = "The built program.", Required = true };
@@ -27,7 +22,7 @@ internal static class RunbookBench
     {
         var command = new Command("runbook", "The cost of 'For each node', over that with a tenth of the workers.")
         {
-            Executable, Workers, Alternation.Rounds, Report.Json,
+            Executable, Workers, OnlyRead, Alternation.Rounds, Report.Json,
         };
         command.SetAction(async parsed =>
         {
@@ -37,7 +32,7 @@ internal static class RunbookBench
             foreach (var cluster in new[] { small, large })
             {
                 await cluster.BootstrapAsync(Speed);
-                await cluster.PublishAsync("each", Workflow);
+                await cluster.PublishAsync("each", WorkflowOf(parsed.GetValue(OnlyRead)));
             }
 
             var rows = await Alternation.CompareAsync(large, small, parsed.GetValue(Alternation.Rounds), CostsAsync);
@@ -45,6 +40,14 @@ internal static class RunbookBench
         });
         return command;
     }
+
+    private static string WorkflowOf(bool onlyReads) => $$"""
+        {"definitionId": "each", "inputs": [{"name": "Cluster", "type": "String"}],
+         "root": {"id": "Each", "type": "Masterplan.ForEachNode",
+          "onlyRead": {"typeName": "Boolean", "expression": {"type": "Literal", "value": "{{onlyReads}}"} },
+          "body": {"id": "Work", "type": "Masterplan.RunCommand",
+           "command": {"typeName": "String", "expression": {"type": "Literal", "value": "true"} } } } }
+        """;
 
     private static async Task<IEnumerable<(string What, double Time)>> CostsAsync(MeasuredProgram program)
     {

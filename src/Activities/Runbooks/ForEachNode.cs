@@ -10,10 +10,12 @@ namespace Masterplan.Activities.Runbooks;
 
 [Activity("Masterplan", "Actions",
     "Runs its body for one node after another. It takes the disruption lock, drains the node, "
-    + "and continues only after the node has passed the gate.",
+    + "and continues only after the node has passed the gate. With 'Only read', it asks all nodes in parallel instead.",
     DisplayName = "For each node")]
 public sealed class ForEachNode : NodeSelection, IComposite, IPreviewed
 {
+    private const int MostReadAtOnce = 20;
+
     private readonly NodeTurn _turn = new() { Id = "Turn" };
     private readonly ReleaseDisruptionLock _release = new() { Id = "Release" };
 
@@ -24,13 +26,25 @@ public sealed class ForEachNode : NodeSelection, IComposite, IPreviewed
         Deadline = new(TimeSpan.FromMinutes(3)),
     };
 
+    [Input(DisplayName = "Only read", Order = -8.6f, DefaultValue = false,
+        Description = "For a body that changes nothing: no lock, drain or gate, and up to 20 nodes at a time.")]
+    public Input<bool> OnlyRead { get; set; } = new(false);
+
+    [Input(DisplayName = "Continue past failed nodes", Order = -8.3f, DefaultValue = false,
+        Description = "A failure in the body becomes the node's result and a warning. Locks and gates still stop the run.")]
+    public Input<bool> ContinuePastFailures { get; set; } = new(false);
+
     [Input(DisplayName = "Drain", Order = -8, DefaultValue = true,
-        Description = "Drains each node before the body, and uncordons it after the gate.")]
+        Description = "Drains each node before the body, and uncordons it after the gate. 'Only read' never drains.")]
     public Input<bool> Drain { get; set; } = new(true);
 
     [Input(DisplayName = "In parallel", Order = -7, DefaultValue = false,
         Description = "After the first node, takes maintenance.maxUnavailable workers at a time.")]
     public Input<bool> InParallel { get; set; } = new(false);
+
+    [Output(DisplayName = "Results",
+        Description = "A list with node, succeeded, error, exitCode and output for each node. Its variable needs the type Object.")]
+    public Output<object> Results { get; set; } = default!;
 
     [Port]
     public IActivity? Body { get; set; }
@@ -54,6 +68,51 @@ public sealed class ForEachNode : NodeSelection, IComposite, IPreviewed
             return Progress.Skipped;
         }
 
+        var context = scope.Context;
+        var loop = context.Get(OnlyRead) ? ReadingLoop(context, nodes) : await ChangingLoopAsync(scope, nodes);
+
+        // The body of a master may fail at a quorum check, such as that of a reboot.
+        var dispensable = nodes.Where(node => loop.OnlyReads || node.Role == NodeRole.Worker);
+        loop = loop with
+        {
+            Nodes = [.. nodes.Select(node => node.Name)],
+            MayFail = context.Get(ContinuePastFailures) ? [.. dispensable.Select(node => node.Name)] : [],
+        };
+        loop.Store(context);
+        context.SetProperty(Turn.ClusterKey, scope.Cluster);
+        context.SetProperty(ReadingTurn.Key, loop.OnlyReads);
+        return Progress.Done;
+    }
+
+    /// <summary>Begins the next batch, or ends the loop.</summary>
+    private protected override async ValueTask EndAsync(ActivityExecutionContext context)
+    {
+        if (NodeLoop.Of(context) is not { Batches: [var batch, .. var later] } loop)
+        {
+            Report(context);
+            await base.EndAsync(context);
+            return;
+        }
+
+        (loop with { Batches = later, Starting = [.. loop.Starting, .. batch], Active = loop.Active + batch.Length }).Store(context);
+        foreach (var _ in batch)
+            await context.ScheduleActivityAsync(_turn, OnTurnCompletedAsync);
+    }
+
+    private static NodeLoop ReadingLoop(ActivityExecutionContext context, List<PlannedNode> nodes)
+    {
+#if ELSA
+        var sharesValues = true;
+#else
+        var sharesValues = Runtime.Activities.SharedValues.AreUsedBelow(context);
+#endif
+        var atOnce = sharesValues ? 1 : MostReadAtOnce;
+        var names = nodes.ConvertAll(node => node.Name);
+        return new([[.. names.Take(atOnce)], .. names.Skip(atOnce).Chunk(1)]) { OnlyReads = true };
+    }
+
+    private async Task<NodeLoop> ChangingLoopAsync(ClusterScope scope, List<PlannedNode> nodes)
+    {
         var holding = await scope.DisruptionLock.FindAsync(scope.Cluster, scope.CancellationToken);
         var atOnce = scope.Context.Get(InParallel) ? scope.Plan.Spec.Maintenance.MaxUnavailable : 1;
         var loop = new NodeLoop(NodeLoop.Batch(nodes, atOnce))
@@ -64,34 +123,31 @@ public sealed class ForEachNode : NodeSelection, IComposite, IPreviewed
         if (scope.Preview is not null && loop.Drains)
             DrainPreview.Of(scope).AtOnce = loop.Batches.Max(batch => batch.Length);
 
-        loop.Store(scope.Context);
-        scope.Context.SetProperty(Turn.ClusterKey, scope.Cluster);
-        return Progress.Done;
+        return loop;
     }
 
-    /// <summary>A batch begins only after the whole batch before it, so a failure stops the loop.</summary>
-    private protected override async ValueTask EndAsync(ActivityExecutionContext context)
+    private void Report(ActivityExecutionContext context)
     {
-        if (NodeLoop.Of(context) is not { Batches: [var batch, .. var later] } loop)
-        {
-            await base.EndAsync(context);
-            return;
-        }
+        var results = NodeResult.ListOf(context, NodeLoop.Of(context)?.Nodes ?? []);
+        context.Set(Results, (object)results.ConvertAll(result => result.ToFields()));
 
-        (loop with { Batches = later, Starting = batch, Active = batch.Length }).Store(context);
-        foreach (var _ in batch)
-            await context.ScheduleActivityAsync(_turn, OnTurnCompletedAsync);
+        var failed = results.FindAll(result => result.Error is not null);
+        var names = string.Join(", ", failed.Select(result => result.Node));
+        if (failed.Count > 0)
+            context.AddExecutionLogEntry("Warning", $"{failed.Count} of {results.Count} nodes failed, and the run continued: {names}.");
     }
 
+    /// <summary>A loop that changes nodes waits for its whole batch, so that a failure stops it.</summary>
     private async ValueTask OnTurnCompletedAsync(ActivityCompletedContext completed)
     {
         var context = completed.TargetContext;
         var loop = NodeLoop.Of(context)!;
         (loop with { Active = loop.Active - 1 }).Store(context);
-        if (loop.Active > 1)
+        var hasSuccessor = loop is { OnlyReads: true, Batches.Length: > 0 };
+        if (loop.Active > 1 && !hasSuccessor)
             return;
 
-        if (loop.Batches.Length > 0)
+        if (loop.Batches.Length > 0 || loop.OnlyReads)
             await EndAsync(context);
         else if (loop.Drains)
             await context.ScheduleActivityAsync(_spread, ReleaseAsync);
@@ -109,40 +165,4 @@ public sealed class ForEachNode : NodeSelection, IComposite, IPreviewed
     }
 
     private ValueTask OnReleasedAsync(ActivityCompletedContext completed) => EndAsync(completed.TargetContext);
-}
-
-/// <summary>The progress of 'For each node'. The batches have not begun.</summary>
-internal sealed record NodeLoop(string[][] Batches)
-{
-    private const string Property = "Loop";
-
-    public bool Drains { get; init; }
-
-    /// <summary>The workflow took the disruption lock before the loop.</summary>
-    public bool KeepsLock { get; init; }
-
-    /// <summary>The nodes of the current batch that no turn has taken yet.</summary>
-    public string[] Starting { get; init; } = [];
-
-    /// <summary>The number of unfinished turns.</summary>
-    public int Active { get; init; }
-
-    public static NodeLoop? Of(ActivityExecutionContext context) =>
-        context.GetProperty<string>(Property) is { } json ? JsonSerializer.Deserialize<NodeLoop>(json) : null;
-
-    /// <summary>The first worker is alone, so that a bad change reaches no other. So is each master.</summary>
-    public static string[][] Batch(IEnumerable<PlannedNode> nodes, int atOnce)
-    {
-        var names = nodes.ToLookup(node => node.Role, node => node.Name);
-        var workers = names[NodeRole.Worker].ToList();
-        return
-        [
-            .. workers.Take(1).Chunk(1),
-            .. workers.Skip(1).Chunk(Math.Max(1, atOnce)),
-            .. names[NodeRole.Master].Chunk(1),
-        ];
-    }
-
-    public void Store(ActivityExecutionContext context) =>
-        context.SetProperty(Property, JsonSerializer.Serialize(this));
 }

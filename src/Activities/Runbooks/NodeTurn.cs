@@ -13,7 +13,7 @@ namespace Masterplan.Activities.Runbooks;
 [Browsable(false)]
 [Activity("Masterplan", "Nodes", "Runs the body of 'For each node' for one node, between its safeguards.",
     DisplayName = "Node's turn")]
-public sealed class NodeTurn : Activity, IComposite, IUnplanned
+public sealed class NodeTurn : Activity, IComposite, ICatchesFaults, IUnplanned
 {
     internal const string IsGoneKey = "IsGone";
 
@@ -46,13 +46,20 @@ public sealed class NodeTurn : Activity, IComposite, IUnplanned
 
     ValueTask IComposite.ScheduleAsync(ActivityExecutionContext context) => ExecuteAsync(context);
 
+    bool ICatchesFaults.Catches(ActivityExecutionContext context, ActivityExecutionContext child)
+    {
+        var owner = context.ParentActivityExecutionContext!;
+        var isBody = child.Activity == ((ForEachNode)owner.Activity).Body;
+        return isBody && NodeLoop.Of(owner)!.MayFail.Contains(context.GetProperty<string>(Turn.NodeKey)!);
+    }
+
     protected override ValueTask ExecuteAsync(ActivityExecutionContext context)
     {
         var owner = context.ParentActivityExecutionContext!;
         var loop = NodeLoop.Of(owner) ?? throw new StepInputException("Only 'For each node' runs this step.");
         context.SetProperty(Turn.NodeKey, loop.Starting[0]);
         (loop with { Starting = loop.Starting[1..] }).Store(owner);
-        return context.ScheduleActivityAsync(_lock, OnStepCompletedAsync);
+        return ContinueAsync(context, loop.OnlyReads ? ((ForEachNode)owner.Activity).Body : _lock);
     }
 
     private static Variable CurrentNode(ActivityExecutionContext context)
@@ -68,7 +75,9 @@ public sealed class NodeTurn : Activity, IComposite, IUnplanned
     {
         var node = context.GetProperty<string>(Turn.NodeKey)!;
         var claim = new NodeClaim(context.WorkflowExecutionContext.Id, node);
-        claim.End(context.GetRequiredService<ClaimBook>(), Turn.ClusterOf(context)!);
+        if (!ReadingTurn.Surrounds(context))
+            claim.End(context.GetRequiredService<ClaimBook>(), Turn.ClusterOf(context)!);
+
         return context.CompleteActivityAsync();
     }
 
@@ -81,12 +90,22 @@ public sealed class NodeTurn : Activity, IComposite, IUnplanned
             (loop with { Batches = [] }).Store(owner);
 
         var body = ((ForEachNode)owner.Activity).Body;
+        if (completed.ChildContext.Activity == body)
+            NodeResult.Store(context, context.GetProperty<string>(Turn.NodeKey)!, completed.ChildContext.GetFailure());
+        if (loop.OnlyReads)
+            return EndAsync(context);
+
         IActivity?[] order = loop.Drains
             ? [_lock, _begin, _drain, body, _return, _gate, _uncordon]
             : [_lock, _begin, body, _return, _gate];
         var next = order.OfType<IActivity>()
             .SkipWhile(step => step != completed.ChildContext.Activity)
             .ElementAtOrDefault(1);
+        return ContinueAsync(context, next);
+    }
+
+    private ValueTask ContinueAsync(ActivityExecutionContext context, IActivity? next)
+    {
         if (next is null || context.GetProperty<bool>(IsGoneKey))
             return EndAsync(context);
 

@@ -66,7 +66,9 @@ public sealed class RunCommand : NodeActivity, IPreviewed, IGivesVerdict, IMayFa
             return Progress.NotYet($"The command runs on '{name}'", TimeSpan.Zero);
         }
 
-        await using var node = await scope.OpenAsync(name);
+        // A reading does not wait for the connection that another run uses.
+        var connecting = ReadingTurn.Surrounds(context) ? scope.Until(scope.CancellationToken) : scope;
+        await using var node = await connecting.OpenAsync(name);
         var id = CommandUnit.IdOf(context.WorkflowExecutionContext.Id, context.Id);
         var unit = new CommandUnit(node, id, scope.CancellationToken);
         var state = await unit.ReadAsync();
@@ -92,6 +94,10 @@ public sealed class RunCommand : NodeActivity, IPreviewed, IGivesVerdict, IMayFa
         scope.Context.Set(Output, "");
         scope.Warn(ProgramResult.Assumption);
         WarnOfGaps(scope, NodeOf(scope));
+        NodeResult.NoteProgram(scope.Context, new(0, ""));
+        if (ReadingTurn.Surrounds(scope.Context))
+            return scope.DescribeAsync($"Reads '{NodeOf(scope)}' with `{TitleOf(scope)}`.");
+
         FutureCluster.Of(scope)!.NoteUnknown();
         return scope.ListAsync(ChangeOf(scope, NodeOf(scope)));
     }
@@ -100,7 +106,7 @@ public sealed class RunCommand : NodeActivity, IPreviewed, IGivesVerdict, IMayFa
     {
         var script = ScriptOf(scope, name);
         return scope.ChangeAsync(
-            [ChangeOf(scope, name)],
+            ReadingTurn.Surrounds(scope.Context) ? [] : [ChangeOf(scope, name)],
             () => unit.StartAsync(script, scope.Context.Get(Timeout)));
     }
 
@@ -120,6 +126,7 @@ public sealed class RunCommand : NodeActivity, IPreviewed, IGivesVerdict, IMayFa
         context.Set(ExitCode, result.ExitCode);
         context.Set(Output, result.Output);
         context.JournalData[ProgramResult.OutputKey] = result.Output;
+        NodeResult.NoteProgram(context, result);
         if (state.IsRehearsed)
         {
             scope.Warn("This is a rehearsal, so no command was executed. A few are simulated.");
@@ -155,11 +162,13 @@ public sealed class RunCommand : NodeActivity, IPreviewed, IGivesVerdict, IMayFa
         return CommandUnit.ScriptOf(command, values.Get(Arguments), variables);
     }
 
-    private Change ChangeOf(ClusterScope scope, string name)
+    private Change ChangeOf(ClusterScope scope, string name) => Change.Of(Verbs.Run, Subjects.Command, TitleOf(scope), name);
+
+    private string TitleOf(ClusterScope scope)
     {
         var line = scope.Context.Get(Command)!.Trim().ReplaceLineEndings("; ");
         var title = string.Concat(line.EnumerateRunes().Take(LongestTitle));
         var rest = title == line ? "" : "…";
-        return Change.Of(Verbs.Run, Subjects.Command, title + rest, name);
+        return title + rest;
     }
 }

@@ -78,7 +78,7 @@ public sealed class RunJob : ClusterActivity, IPreviewed, IGivesVerdict, IMayFai
             return Progress.NotYet($"{subject} is running", TimeSpan.Zero);
         }
 
-        var live = await job.FindAsync() ?? await scope.ChangeAsync([ChangeOf(spec)], () => job.CreateAsync(spec));
+        var live = await job.FindAsync() ?? await scope.ChangeAsync(ChangesOf(scope, spec), () => job.CreateAsync(spec));
         await job.SupplyAsync(live, variables);
         context.SetProperty(StartedKey, true);
         return Progress.NotYet($"{subject} is running");
@@ -90,7 +90,10 @@ public sealed class RunJob : ClusterActivity, IPreviewed, IGivesVerdict, IMayFai
         scope.Context.Set(Output, "");
         scope.Warn(ProgramResult.Assumption);
         var spec = Read(scope).Spec;
-        await scope.ListAsync(ChangeOf(spec));
+        NodeResult.NoteProgram(scope.Context, new(0, ""));
+        await scope.ListAsync(ChangesOf(scope, spec));
+        if (ReadingTurn.Surrounds(scope.Context))
+            await scope.DescribeAsync($"Reads with a Job of the image {spec.Image}.");
 
         var job = JobChecks.Manifest(spec, "masterplan-step", []);
         var objects = new Applications.ClusterObjects(scope, await scope.AnyApiServerAsync());
@@ -105,8 +108,8 @@ public sealed class RunJob : ClusterActivity, IPreviewed, IGivesVerdict, IMayFai
             FutureCluster.Of(scope)!.NoteUnknown();
     }
 
-    private static Change ChangeOf(JobCheckSpec spec) =>
-        Change.Of(Verbs.Run, Subjects.Job, spec.Image, detail: spec.Namespace);
+    private static Change[] ChangesOf(ClusterScope scope, JobCheckSpec spec) =>
+        ReadingTurn.Surrounds(scope.Context) ? [] : [Change.Of(Verbs.Run, Subjects.Job, spec.Image, detail: spec.Namespace)];
 
     private async Task<Progress> WatchAsync(ClusterScope scope, StepJob job, string subject)
     {
@@ -145,6 +148,7 @@ public sealed class RunJob : ClusterActivity, IPreviewed, IGivesVerdict, IMayFai
         context.Set(ExitCode, result.ExitCode);
         context.Set(Output, result.Output);
         context.JournalData[ProgramResult.OutputKey] = result.Output;
+        NodeResult.NoteProgram(context, result);
         var end = result.Judge(subject, context.Get(AcceptAnyExitCode));
         if (result.Interruption is not null || end.BadOutcome?.Stops(context) == true)
             await job.DeleteAsync();

@@ -219,6 +219,9 @@ public abstract class NamedClusterActivity : DurableActivity
     private protected async Task<ClusterScope> EnterAsync(
         ActivityExecutionContext context, CancellationToken cancellationToken)
     {
+        if (ReadingTurn.Surrounds(context) && !ReadingTurn.Allows(GetType()))
+            throw new StepInputException(ReadingTurn.RefusalOf(Name ?? Id));
+
         var registry = context.GetRequiredService<ClusterRegistry>();
         var plan = await registry.PlanAsync(ClusterOf(context), cancellationToken);
         var scope = new ClusterScope(context, plan, cancellationToken);
@@ -275,7 +278,7 @@ public abstract class NodeActivity : ClusterActivity
             await Freeze.PassAsync(scope, name);
 
         // A person may have skipped the step with which the turn begins.
-        if (scope.Preview is null && Turn.NodeOf(scope.Context) == name)
+        if (scope.Preview is null && Turn.NodeOf(scope.Context) == name && !ReadingTurn.Surrounds(scope.Context))
             await scope.ClaimNodeAsync(name);
 
         return await AttemptAsync(scope, name);

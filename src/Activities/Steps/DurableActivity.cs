@@ -161,7 +161,7 @@ public abstract partial class DurableActivity : Activity
             ? state with { Failures = 0, Waits = last == state.Last ? state.Waits + 1 : 1, Last = last }
             : state with { Failures = state.Failures + 1, Waits = 0, Last = last };
         var delay = progress?.Delay ?? PauseOf(context, state);
-        var deadline = context.Get(Deadline);
+        var deadline = ReadingTurn.DeadlineOf(context, context.Get(Deadline), state.Failures);
         var isExpired = HasDeadline && state.Spent - state.ItemBeganAt + delay > deadline;
         state = await DiagnoseAsync(context, state, isExpired);
         if (isExpired)

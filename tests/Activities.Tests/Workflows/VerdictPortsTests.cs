@@ -30,7 +30,7 @@ public sealed class VerdictPortsTests
         FindSpareWorkers.Spares GetObjects.Names ListNodes.Nodes PlanCluster.AntiAffinityGroups
         PlanCluster.MasterNames PlanCluster.WorkerNames PlanMasterRemoval.Leaving PlanMasterRemoval.Staying
         PlanMasterRemoval.WorkerNames PlanRotation.Stages PlanSpareWorkers.Pending PlanSpareWorkers.Spares
-        PlanWorkerRemoval.Surplus ReviveMasters.Dead ReviveMasters.Lost ReviveMasters.Survivors
+        PlanWorkerRemoval.Surplus ReviveMasters.Dead ReviveMasters.Lost ReviveMasters.Survivors ForEachNode.Results
         """;
 
     [Fact]

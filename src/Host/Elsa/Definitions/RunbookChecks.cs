@@ -43,7 +43,7 @@ internal sealed partial class RunbookChecks(JsonObject document, JsonObject step
         && Operation.Find(WrittenText(step["operation"]) ?? "") is not { Disrupts: false };
 
     [GeneratedRegex("""\\.|"(\\.|[^"\\\n])*"|'[^'\n]*'""")]
-    private static partial Regex Quoted();
+    public static partial Regex Quoted();
 
     private IEnumerable<string> Faults()
     {
@@ -53,7 +53,7 @@ internal sealed partial class RunbookChecks(JsonObject document, JsonObject step
 
         var ofKind = kind.Name switch
         {
-            nameof(ForEachNode) => OfLoop(),
+            nameof(ForEachNode) => OfLoop().Concat(ReadingChecks.Of(step)),
             nameof(Activities.Runbooks.RunCommand) => OfCommand(),
             nameof(ApplyObjects) when WrittenText(step["manifest"]) is { } text =>
                 ManifestText.ReadContent(text).Faults,

@@ -21,6 +21,20 @@ public sealed class RunbookChecksTests(SharedServer shared) : IClassFixture<Shar
     public void A_mistake_in_the_file_prevents_publishing(string type, string input, string value, string fault) =>
         FaultsOf(Step(type, input, value)).ShouldHaveSingleItem().ShouldContain(fault);
 
+    [Theory]
+    [InlineData("DrainNode", "node", "", true)]
+    [InlineData("RebootNode", "node", "", true)]
+    [InlineData("AcquireDisruptionLock", "purpose", "reading", true)]
+    [InlineData("RunCommand", "command", "df && sudo reboot", true)]
+    [InlineData("RunCommand", "command", "df\nsystemctl --no-block restart kubelet", true)]
+    [InlineData("RunCommand", "command", "last reboot | grep -E 'a|shutdown now'; systemctl status kubelet", false)]
+    [InlineData("Notify", "subject", "Full", false)]
+    public void A_loop_that_only_reads_refuses_obvious_changes(string type, string input, string value, bool isRefused)
+    {
+        FaultsOf(Step(type, input, value)).ShouldBeEmpty();
+        FaultsOf(Step(type, input, value), onlyReads: true).Exists(fault => fault.Contains("only reads")).ShouldBe(isRefused);
+    }
+
     [Fact]
     public void Quotes_and_defaults_of_the_shell_are_no_mistakes() =>
         FaultsOf(Step("RunCommand", "command", "echo \"it's ${input:Text}, isn't it\" ${input:-a} 'b'")).ShouldBeEmpty();
@@ -47,12 +61,13 @@ public sealed class RunbookChecksTests(SharedServer shared) : IClassFixture<Shar
         [input] = new JsonObject { ["expression"] = new JsonObject { ["type"] = syntax, ["value"] = value } },
     };
 
-    private List<string> FaultsOf(JsonObject body, string before = "")
+    private List<string> FaultsOf(JsonObject body, string before = "", bool onlyReads = false)
     {
         var definition = $$"""
             {"definitionId": "mine", "inputs": [{"name": "Text", "type": "String"}],
              "root": {"id": "All", "type": "Elsa.Sequence", "activities": [{{before}}
               {"id": "Each", "type": "Masterplan.ForEachNode", "body": {{body}},
+               "onlyRead": {"expression": {"type": "Literal", "value": "{{onlyReads}}"} },
                "cluster": {"expression": {"type": "Literal", "value": "demo"} } }]} }
             """;
         var faults = shared.Server.Services.GetRequiredService<IWorkflowDefinitions>().Validate(definition);
