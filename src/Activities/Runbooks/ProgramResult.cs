@@ -1,3 +1,4 @@
+using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
@@ -29,6 +30,15 @@ internal sealed record ProgramResult(int ExitCode, string Output)
             throw new StepInputException($"The timeout {timeout} is not between one second and seven days.");
     }
 
+    /// <summary>A simulated interruption stays, so that a canned result hides no reboot or timeout.</summary>
+    public async Task<ProgramResult> OrCannedAsync(ClusterScope scope, string? node = null)
+    {
+        if (Interruption is not null || scope.FindService<ICannedPrograms>() is not { } canned)
+            return this;
+
+        return await canned.FindAsync(scope.Context, scope.Cluster, node) ?? this;
+    }
+
     public Progress Judge(string subject, bool acceptsAnyExitCode)
     {
         if (Interruption is null && (ExitCode == 0 || acceptsAnyExitCode))
@@ -48,4 +58,10 @@ internal sealed record ProgramResult(int ExitCode, string Output)
         var quote = string.Concat(lines.EnumerateRunes().TakeLast(LongestQuote));
         return new($"{subject} {how}. Its output ends with: {quote}");
     }
+}
+
+/// <summary>The results that a user has chosen for the commands and Jobs of a rehearsal.</summary>
+internal interface ICannedPrograms
+{
+    Task<ProgramResult?> FindAsync(ActivityExecutionContext context, string cluster, string? node);
 }

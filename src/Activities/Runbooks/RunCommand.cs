@@ -123,6 +123,7 @@ public sealed class RunCommand : NodeActivity, IPreviewed, IGivesVerdict, IMayFa
             },
         };
 
+        result = await result.OrCannedAsync(scope, name);
         context.Set(ExitCode, result.ExitCode);
         context.Set(Output, result.Output);
         context.JournalData[ProgramResult.OutputKey] = result.Output;

@@ -139,7 +139,8 @@ public sealed class RunJob : ClusterActivity, IPreviewed, IGivesVerdict, IMayFai
         }
 
         var output = new StepValues(context, scope.Cluster).Tail(await job.ReadLogAsync(pod));
-        return await FinishAsync(context, job, subject, new(exitCode ?? -1, output) { Interruption = interruption });
+        var result = new ProgramResult(exitCode ?? -1, output) { Interruption = interruption };
+        return await FinishAsync(context, job, subject, await result.OrCannedAsync(scope));
     }
 
     private async Task<Progress> FinishAsync(

@@ -1,9 +1,12 @@
+using System.ComponentModel;
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Access;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Clusters.Plans;
+using Masterplan.Host.Clusters.Runbooks;
 using Masterplan.Host.Clusters.Schedules;
 using Masterplan.Host.Clusters.Steering;
+using Masterplan.Host.Elsa.Definitions.Files;
 using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Host.Elsa.Runs;
 using Masterplan.Runtime.Authoring;
@@ -53,7 +56,12 @@ internal static class OwnRunEndpoint
         context.Concerns(name);
         var (services, token) = (context.RequestServices, context.RequestAborted);
         var workflow = await FindAsync(services, request.Workflow ?? "", token);
-        var inputs = OwnInputs.Read(workflow, name, request.Inputs ?? []);
+        var canned = await RequestedResults.ReadAsync(request, workflow, name, context);
+        var texts = (request.Inputs ?? []).UnionBy(canned?.Inputs ?? [], input => input.Key, StringComparer.OrdinalIgnoreCase);
+        var inputs = OwnInputs.Read(workflow, name, texts.ToDictionary());
+        if (canned is not null)
+            inputs[CannedResults.InputKey] = JsonSerializer.Serialize(canned.Results);
+
         await new OperationScope(services, RunInput.Of(name), token).KnownAsync();
         var checks = services.GetRequiredService<ClusterChecks>();
         await checks.UsableAsync(name, token);
@@ -100,6 +108,15 @@ internal static class OwnRunEndpoint
 }
 
 /// <summary>The workflow is a name or an id. Inputs that are no text are written as JSON.</summary>
-internal sealed record OwnRunRequest(string? Workflow, Dictionary<string, string>? Inputs = null);
+internal sealed record OwnRunRequest(string? Workflow, Dictionary<string, string>? Inputs = null)
+{
+    [Description("Canned results for a rehearsal.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ResultsFile? Results { get; init; }
+
+    [Description("The name of a case in these results.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Case { get; init; }
+}
 
 internal sealed record OwnRun(string Run, bool Rejoined);

@@ -1,6 +1,7 @@
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Api;
 using Masterplan.Host.Clusters.Plans;
+using Masterplan.Host.Elsa.Definitions.Files;
 using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Commands;
@@ -13,15 +14,24 @@ internal static class RunCommand
     private static readonly Option<string[]> Input =
         CommonOptions.Of<string[]>("--input", "NAME=VALUE", "An input of the workflow. May be repeated.");
 
+    private static readonly Option<string?> Results =
+        CommonOptions.Of<string?>("--results", "FILE", "For a rehearsal: canned results of commands, Jobs and HTTP requests.");
+
+    private static readonly Option<string?> Case = CommonOptions.Of<string?>("--case", "NAME", "One of the cases in that file.");
+
     public static Command Create() =>
         CommonOptions.Create(
                 "run", "Start a workflow of your own for a cluster.",
-                Workflow, CommonOptions.Cluster, Input, DryRun.Option, CommonOptions.Verbose)
+                Workflow, CommonOptions.Cluster, Input, Results, Case, DryRun.Option, CommonOptions.Verbose)
             .WithRehearsal().Running(RunAsync);
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
-        var request = new OwnRunRequest(parsed.GetValue(Workflow)!, ReadInputs(parsed.GetValue(Input) ?? []));
+        var request = new OwnRunRequest(parsed.GetValue(Workflow)!, ReadInputs(parsed.GetValue(Input) ?? []))
+        {
+            Results = parsed.GetValue(Results) is { } path ? ReadResults(path) : null,
+            Case = parsed.GetValue(Case),
+        };
         if (parsed.GetValue(DryRun.Option))
             return await PlanAsync(parsed, request, cancellationToken);
 
@@ -35,6 +45,12 @@ internal static class RunCommand
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.Always, token);
         var preview = await host.PostAsync<RunPreview>(parsed.ClusterPath("/dry-run"), request, token);
         return DryRun.Print(parsed, preview);
+    }
+
+    private static ResultsFile ReadResults(string path)
+    {
+        var faults = new List<ConfigurationFault>();
+        return ResultsFile.Load(path, path, faults) ?? throw new ConfigurationException(RequestedResults.Subject, faults);
     }
 
     private static Dictionary<string, string> ReadInputs(string[] pairs)

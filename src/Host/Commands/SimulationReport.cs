@@ -1,4 +1,5 @@
 using Masterplan.Activities.Specs;
+using Masterplan.Host.Elsa.Definitions;
 using Masterplan.Host.Setup;
 using Masterplan.Host.Simulation;
 using Masterplan.Host.Simulation.Aiming;
@@ -159,6 +160,8 @@ internal sealed class SimulationReport(ParseResult parsed, int days, Func<int, s
             new[] { count.Workflow, $"{count.Ran}", $"{count.Succeeded}", $"{count.Struck.Count}" });
         Console.WriteLine();
         Output.PrintTable(["WORKFLOW", "RAN", "SUCCEEDED", "STEPS STRUCK"], [.. rows]);
+        foreach (var count in Workflows.Where(count => count is { Succeeded: > 0, Unreached.Count: > 0 } && _failed.Count == 0))
+            Console.WriteLine(Printable.Line($"Not reached in '{count.Workflow}': {string.Join(", ", Unreached(count))}."));
 
         // After a violation, the others have not had their turn.
         var unproven =
@@ -171,7 +174,9 @@ internal sealed class SimulationReport(ParseResult parsed, int days, Func<int, s
     }
 
     private static object JsonOf(WorkflowCount count) =>
-        new { count.Workflow, count.Ran, count.Succeeded, stepsStruck = count.Struck.Count };
+        new { count.Workflow, count.Ran, count.Succeeded, stepsStruck = count.Struck.Count, unreached = Unreached(count) };
+
+    private static List<string> Unreached(WorkflowCount count) => count.Unreached.ConvertAll(step => DefinitionNodes.NameOf(step));
 
     private static string Verdict(Outcome outcome, bool shrinks)
     {

@@ -60,6 +60,8 @@ internal static class HostServices
         .AddSingleton(new SimulatedStorage(Path.Combine(setup.Folder.Root, "rehearsal", "buckets")))
         .AddMessages(setup.Store)
         .AddSingleton<IStepSecrets, Clusters.Runbooks.StepSecrets>()
+        .AddSingleton<ICannedResponses, Clusters.Runbooks.CannedResults>()
+        .AddSingleton<Activities.Runbooks.ICannedPrograms, Clusters.Runbooks.CannedResults>()
         .AddSingleton<IWorkflowCancellationHandler, Clusters.Runbooks.ProgramCleanup>()
         .AddSingleton<IWorkflowCancellationHandler, RunEnds>()
         .AddSingleton<IWorkflowCancellationHandler, RunGoals>()

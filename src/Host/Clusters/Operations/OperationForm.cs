@@ -72,11 +72,15 @@ internal enum FieldKind
     Check,
     Choice,
     Spec,
+    Lines,
 }
 
 internal sealed record FormField(string Name, string Label, FieldKind Kind)
 {
     public string Value { get; init; } = "";
+
+    /// <summary>Shown in an empty field of several lines.</summary>
+    public string? Example { get; init; }
 
     public bool IsRequired { get; init; }
 

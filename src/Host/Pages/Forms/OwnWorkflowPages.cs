@@ -41,7 +41,7 @@ internal static class OwnWorkflowPages
 
     private static IResult Ask(string cluster, OwnWorkflow workflow, FormValues? posted, IReadOnlyList<string> faults)
     {
-        var fields = workflow.Fields.Select(field => OperationPages.Filled(field, posted));
+        var fields = workflow.Fields.Append(workflow.Results).OfType<FormField>().Select(field => OperationPages.Filled(field, posted));
         return OperationPages.Show(new(new(cluster, workflow.Name), [.. fields], faults)
         {
             About = $"{workflow.Description} This workflow starts at once, without a plan.",

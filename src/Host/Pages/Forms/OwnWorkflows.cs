@@ -1,12 +1,16 @@
 using Masterplan.Host.Api;
 using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Runbooks;
+using Masterplan.Host.Elsa.Definitions;
+using Masterplan.Host.Elsa.Definitions.Files;
 using Masterplan.Host.Pages.Runs;
+using Masterplan.Host.Setup;
 using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Host.Pages.Forms;
 
 /// <summary>The workflows that users have published with an input Cluster.</summary>
-internal sealed class OwnWorkflows(IWorkflowDefinitions definitions, NamedRuns names)
+internal sealed class OwnWorkflows(IWorkflowDefinitions definitions, NamedRuns names, HostSetup host)
 {
     /// <summary>A workflow whose steps name another cluster would change that one, so it is no action of this one.</summary>
     public async Task<IReadOnlyList<OwnWorkflow>> ListAsync(string cluster, CancellationToken cancellationToken)
@@ -20,16 +24,38 @@ internal sealed class OwnWorkflows(IWorkflowDefinitions definitions, NamedRuns n
                 continue;
 
             var name = string.IsNullOrWhiteSpace(published.Name) ? id : published.Name;
-            found.Add(new(id, name, published.Description, OwnInputs.Of(published)));
+            found.Add(new(id, name, published.Description, OwnInputs.Of(published))
+            {
+                Results = host.Cloud is { IsRehearsal: true } ? ResultsFieldOf(published) : null,
+            });
         }
 
         return [.. found.OrderBy(workflow => workflow.Name, StringComparer.OrdinalIgnoreCase)];
+    }
+
+    private static FormField? ResultsFieldOf(WorkflowDefinition workflow)
+    {
+        var examples =
+            from step in DefinitionNodes.All(workflow.Document["root"])
+            where ResultsReader.TakesResults(step)
+            let result = ResultsReader.IsRequest(step) ? "status: 200" : "output: \"42%\"\n  exitCode: 0"
+            select $"\n- step: {DefinitionNodes.NameOf(step)}\n  {result}";
+        if (string.Concat(examples) is not { Length: > 0 } items)
+            return null;
+
+        return new(CannedResults.InputKey, "Canned results for this rehearsal (optional)", FieldKind.Lines)
+        {
+            Example = $"results:{items}",
+        };
     }
 }
 
 /// <summary>The inputs are those besides the cluster.</summary>
 internal sealed record OwnWorkflow(string Id, string Name, string? Description, IReadOnlyList<JsonObject> Inputs)
 {
+    /// <summary>Null outside a rehearsal, and if no step takes canned results.</summary>
+    public FormField? Results { get; init; }
+
     public IEnumerable<FormField> Fields =>
         from input in Inputs
         let name = $"{input["name"]}"
@@ -49,6 +75,7 @@ internal sealed record OwnWorkflow(string Id, string Name, string? Description, 
                 values[field.Name] = "false";
         }
 
-        return new(Id, values);
+        var results = form[CannedResults.InputKey];
+        return new(Id, values) { Results = string.IsNullOrWhiteSpace(results) ? null : new("Canned results", results) };
     }
 }

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Records;
 using Masterplan.Host.Clusters.Approvals;
+using Masterplan.Host.Clusters.Runbooks;
 using Masterplan.Host.Clusters.Runs;
 using Masterplan.Runtime.Activities;
 using Masterplan.Runtime.Activities.Http;
@@ -15,7 +16,7 @@ namespace Masterplan.Host.Pages.Runs;
 internal sealed record RunView(NamedRun Run, RunDetail Detail, RunTree Tree, DateTimeOffset Now)
 {
     /// <summary>The host adds these to a run's inputs. A request's headers may also contain secrets.</summary>
-    private static readonly string[] NotGiven = [HttpRequestData.InputKey, ScheduleFiring.InputKey, "Run"];
+    private static readonly string[] NotGiven = [HttpRequestData.InputKey, ScheduleFiring.InputKey, CannedResults.InputKey, "Run"];
 
     public required RunOrigin Origin { get; init; }
 

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 using Masterplan.Host.Elsa.Definitions.Files;
 using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Runtime.Definitions;
@@ -13,14 +14,17 @@ internal sealed class Aim(SimulationSetup setup, int seed, ClusterSpec? given)
         addOns: {metricsServer: false, ingress: none, volumes: false, networkPolicies: false}
         """;
 
+    private readonly HashSet<string> _tested = [];
+
     /// <summary>Ends with the first history that breaks a promise, and returns it.</summary>
     public async Task<Outcome?> PlayAsync(Action<Exercise, Outcome> report)
     {
         foreach (var exercise in await ChooseAsync())
         {
-            if (exercise.IsLastResort && exercise.Workflows.All(id => setup.Tally.Find(id)!.Ran > 0))
+            if (exercise.IsLastResort && exercise.Workflows.All(IsProven))
                 continue;
-            var outcome = await PlayAsync(exercise, [Hazard.None, .. exercise.Hazards, HostHazards.Crashes]);
+            var cases = CasesOf(exercise);
+            var outcome = await PlayAsync(exercise, [Hazard.None, .. exercise.Hazards, .. cases, HostHazards.Crashes]);
             report(exercise, outcome);
             if (outcome.Violation is not null)
                 return outcome;
@@ -70,6 +74,22 @@ internal sealed class Aim(SimulationSetup setup, int seed, ClusterSpec? given)
         life.Scene.Workloads.Install(new(life.Scene.History.Seed));
         life.Scene.Workloads.PutPodOnEachNode();
         await life.Pacer.FinishWorkAsync();
+    }
+
+    private bool IsProven(string workflow) =>
+        setup.Tally.Find(workflow)!.Ran > 0 && setup.Tally.Given.First(file => file.Id == workflow).Canned.Cases.Count == 0;
+
+    /// <summary>A workflow's cases are played in its first exercise. Throws if they name a node that its cluster lacks.</summary>
+    private List<Hazard> CasesOf(Exercise exercise)
+    {
+        var files = setup.Tally.Given.Where(file => exercise.Workflows.Contains(file.Id) && _tested.Add(file.Id)).ToList();
+        var faults = new List<ConfigurationFault>();
+        foreach (var file in files)
+            setup.Workflows.First(one => one.Name == file.Name).Results?.Read(file.Document, faults, new(HistoryOf(exercise).Spec));
+        if (faults.Count > 0)
+            throw new ConfigurationException("The option --workflows", faults);
+
+        return [.. files.SelectMany(CannedTrial.HazardsOf)];
     }
 
     /// <summary>A folder may hold all workflows with one edit, so the edited ones come first.</summary>

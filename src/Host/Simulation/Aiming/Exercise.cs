@@ -40,6 +40,9 @@ internal sealed record Hazard(Func<Trial, Task> SetUpAsync)
     /// <summary>The run must reach its goal without a person's help.</summary>
     public bool IsBenign { get; init; }
 
+    /// <summary>It runs when the runs have ended or need help.</summary>
+    public Func<Trial, Task> EndAsync { get; init; } = _ => Task.CompletedTask;
+
     public static Hazard Of(Action<Trial> setUp) => new(trial =>
     {
         setUp(trial);

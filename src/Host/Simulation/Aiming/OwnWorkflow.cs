@@ -1,4 +1,6 @@
+using System.Text.RegularExpressions;
 using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 using Masterplan.Host.Api;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Elsa.Definitions;
@@ -14,7 +16,7 @@ using Masterplan.Runtime.Runs;
 namespace Masterplan.Host.Simulation.Aiming;
 
 /// <summary>Starts a workflow that belongs to no operation, with inputs that give it work.</summary>
-internal sealed class OwnWorkflow(ParsedFile file, ClusterSpec? given)
+internal sealed partial class OwnWorkflow(ParsedFile file, ClusterSpec? given)
 {
     private const int DaysUntilRenewal = 330;
 
@@ -31,7 +33,7 @@ internal sealed class OwnWorkflow(ParsedFile file, ClusterSpec? given)
         return new(file.Id, [file.Id], StartAsync)
         {
             Masters = given?.Masters.Count ?? 3,
-            Adjust = spec => (given ?? spec with { Name = named ?? spec.Name }) with { Triggers = [] },
+            Adjust = spec => (given ?? ForCannedNodes(spec with { Name = named ?? spec.Name })) with { Triggers = [] },
             PrepareAsync = AgeNodesAsync,
             Hazards = asks ? [.. hazards, HostHazards.Rejection] : hazards,
             IsLastResort = all.Where(other => other != file).SelectMany(other => other.Steps).Any(IsCall),
@@ -49,7 +51,10 @@ internal sealed class OwnWorkflow(ParsedFile file, ClusterSpec? given)
             return;
         var texts =
             OwnInputs.Of(workflow).ToDictionary(input => $"{input["name"]}", input => ValueOf(input, scene));
-        var values = OwnInputs.Convert(workflow, texts, faults: []);
+        var faults = new List<ConfigurationFault>();
+        var values = OwnInputs.Convert(workflow, trial.Inputs.UnionBy(texts, input => input.Key).ToDictionary(), faults);
+        if (faults.Exists(fault => trial.Inputs.ContainsKey(fault.Path)))
+            throw OwnInputs.Refusal(workflow, faults);
         if (OwnInputs.HasCluster(workflow))
             values[RunInput.ClusterName] = scene.Name;
         var request = new StartRequest(file.Id)
@@ -66,6 +71,23 @@ internal sealed class OwnWorkflow(ParsedFile file, ClusterSpec? given)
         scene.Terminal.Announce(new(["run", file.Id, scene.Name], file.Id, ExitCodes.Success) { Run = run });
         trial.Record("run", $"A person starts {file.Id} with {values.ToJsonString()}.");
     }
+
+    /// <summary>Results for demo-worker-3 need a cluster 'demo' with three workers.</summary>
+    private ClusterSpec ForCannedNodes(ClusterSpec spec)
+    {
+        var results = file.Canned.Cases.SelectMany(one => one.Results).Concat(file.Canned.Usual);
+        foreach (var worker in results.Select(result => Worker().Match(result.Node ?? "")).Where(match => match.Success))
+        {
+            var count = Math.Max(spec.Workers.Count, int.Parse(worker.Groups["number"].Value, CultureInfo.InvariantCulture));
+            var name = worker.Groups["cluster"] is { Success: true } cluster ? cluster.Value : spec.Name;
+            spec = spec with { Name = name, Workers = spec.Workers with { Count = count } };
+        }
+
+        return spec;
+    }
+
+    [GeneratedRegex("^((?<cluster>[a-z][a-z0-9-]*)-)?worker-(?<number>[0-9])$")]
+    private static partial Regex Worker();
 
     private bool IsCall(JsonObject step)
     {

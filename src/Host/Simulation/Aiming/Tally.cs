@@ -1,3 +1,4 @@
+using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Elsa.Definitions.Files;
 using Masterplan.Runtime.Definitions;
 
@@ -15,11 +16,14 @@ internal sealed class Tally
     {
         Given = [.. files.Select(file => file.Parse(faults: [])).OfType<ParsedFile>()];
         foreach (var file in Given)
-            _counts[file.Id] = new(file.Id);
+            _counts[file.Id] = new(file.Id) { Unreached = [.. file.Steps.Where(step => RunStep.IsStep($"{step["type"]}"))] };
         foreach (var step in Given.SelectMany(file => file.Steps))
         {
             if (Find(References.Text(step["workflowDefinitionId"]) ?? "") is { } count)
+            {
                 _embedded[$"{step["type"]}"] = count;
+                count.Unreached.Clear();
+            }
         }
     }
 
@@ -34,6 +38,8 @@ internal sealed class Tally
         var seen = new HashSet<string>(StringComparer.Ordinal);
         runs.Happened += happened =>
         {
+            if (happened.EventName == "Started")
+                Find(happened.DefinitionId)?.Unreached.RemoveAll(step => $"{step["id"]}" == happened.ActivityId);
             if (Find(happened.DefinitionId) is { } own)
                 Count(own, happened.InstanceId, happened.EventName == "WorkflowFinished");
             if (_embedded.GetValueOrDefault(happened.ActivityType ?? "") is { } embedded)
@@ -60,6 +66,9 @@ internal sealed class WorkflowCount(string workflow)
 
     /// <summary>The ids of the steps that have begun in an aimed history.</summary>
     public HashSet<string> Reached { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The steps that have begun in no history. Those of an embedded workflow are not followed.</summary>
+    public List<JsonObject> Unreached { get; init; } = [];
 
     /// <summary>The ids of the steps at which the host was killed.</summary>
     public HashSet<string> Struck { get; } = new(StringComparer.Ordinal);

@@ -51,6 +51,9 @@ internal sealed class Trial(Life life, Exercise exercise, Course course)
     /// <summary>The person's answer to the next approval. Later ones are approved.</summary>
     public string Decision { get; set; } = "approve";
 
+    /// <summary>These inputs of a user's workflow are not guessed.</summary>
+    public Dictionary<string, string> Inputs { get; set; } = [];
+
     public bool WasAsked => Scene.Story.Lines.Exists(line => line.Kind == "approvals" && line.Time > Began);
 
     public async Task PlayAsync(Hazard hazard)
@@ -74,6 +77,7 @@ internal sealed class Trial(Life life, Exercise exercise, Course course)
         life.Safety.Changed -= NoticeChanges;
         Scene.Runs.Happened -= NoticeStep;
         Scene.Runs.Stopped -= NoticeStop;
+        await hazard.EndAsync(this);
 
         if (hazard == Hazard.None)
             course.Changes = Changes;

@@ -71,7 +71,7 @@ public abstract class HttpRequestActivity : Activity, IResilient, IHidesSecrets
         var strategy = Strategy(context);
         var values = new HttpValues(context, context.GetService<IStepSecrets>());
         var sender = context.GetRequiredService<HttpSender>();
-        var reply = values.Hide(await sender.SendAsync(Call(context, values), context.CancellationToken));
+        var reply = values.Hide(await sender.SendAsync(Call(context, values), context));
         var attempt = context.UpdateProperty<int>(AttemptKey, last => last + 1);
         if (reply.IsTransient && strategy.Retries(attempt))
         {

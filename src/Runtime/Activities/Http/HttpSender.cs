@@ -23,18 +23,18 @@ internal sealed class HttpSender : IDisposable
     }
 
     /// <summary>Throws if the request cannot be sent. Failures of the server are part of the result.</summary>
-    public async Task<HttpReply> SendAsync(HttpCall call, CancellationToken cancellationToken)
+    public async Task<HttpReply> SendAsync(HttpCall call, ActivityExecutionContext context)
     {
+        var cancellationToken = context.CancellationToken;
         using var message = call.ToMessage();
-        _connections.Check(call.Url);
         using var limit = new CancellationTokenSource(_options.HttpTimeout, _time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
-            using var answer = await _client.SendAsync(message, HttpCompletionOption.ResponseContentRead, either.Token);
+            using var answer = await AskAsync(message, context, either.Token);
             return await ReadAsync(call, answer, cancellationToken);
         }
-        catch (OperationCanceledException) when (limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        catch (Exception e) when (e is TimeoutException || (e is OperationCanceledException && IsLate()))
         {
             return new HttpReply(null, HttpFailure.Timeout)
             {
@@ -54,9 +54,20 @@ internal sealed class HttpSender : IDisposable
         {
             return new HttpReply(null, HttpFailure.FailedToConnect) { Summary = $"{call.Method} {call.Shown} failed: {e.Message}" };
         }
+
+        bool IsLate() => limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested;
     }
 
     public void Dispose() => _client.Dispose();
+
+    private async Task<HttpResponseMessage> AskAsync(HttpRequestMessage message, ActivityExecutionContext context, CancellationToken token)
+    {
+        if (context.GetService<ICannedResponses>() is { } responses && await responses.FindAsync(context) is { } canned)
+            return canned;
+
+        _connections.Check(message.RequestUri!);
+        return await _client.SendAsync(message, HttpCompletionOption.ResponseContentRead, token);
+    }
 
     private async Task<HttpReply> ReadAsync(HttpCall call, HttpResponseMessage answer, CancellationToken cancellationToken) =>
         new((int)answer.StatusCode)
@@ -91,6 +102,13 @@ internal sealed class HttpSender : IDisposable
             || type is "" or "application/x-www-form-urlencoded" or "application/javascript";
         return isText ? await content.ReadAsStringAsync(cancellationToken) : Convert.ToBase64String(bytes);
     }
+}
+
+/// <summary>Lets a host answer the request of a step, which is then not sent.</summary>
+public interface ICannedResponses
+{
+    /// <summary>Null sends the request. <see cref="TimeoutException"/> and <see cref="HttpRequestException"/> mean no answer.</summary>
+    Task<HttpResponseMessage?> FindAsync(ActivityExecutionContext context);
 }
 
 internal enum HttpFailure

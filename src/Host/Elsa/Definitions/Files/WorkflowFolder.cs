@@ -7,7 +7,27 @@ namespace Masterplan.Host.Elsa.Definitions.Files;
 /// <summary>A user's folder of definitions, with its subfolders. Hidden files do not count.</summary>
 internal static class WorkflowFolder
 {
+    /// <summary>Each workflow comes with the canned results beside it.</summary>
     public static IReadOnlyList<WorkflowFile> Read(DirectoryInfo folder, string subject)
+    {
+        var workflows = ReadDefinitions(folder, subject);
+        var faults = new List<ConfigurationFault>();
+        foreach (var path in FilesIn(folder, "*.results.*").Where(HasResults))
+        {
+            var name = Path.GetRelativePath(folder.FullName, path);
+            var index = workflows.FindIndex(workflow => workflow.Name.Equals(WorkflowBeside(name), StringComparison.OrdinalIgnoreCase));
+            if (index < 0)
+                faults.Add(new(name, $"Its workflow '{WorkflowBeside(name)}' is missing. Name the file after its workflow's file."));
+            else if (workflows[index].Results is { } other)
+                faults.Add(new(name, $"'{other.Name}' has results for the same workflow. Remove one of them."));
+            else
+                workflows[index] = workflows[index] with { Results = ResultsFile.Load(path, name, faults) };
+        }
+
+        return faults.Count == 0 ? workflows : throw new ConfigurationException(subject, faults);
+    }
+
+    private static List<WorkflowFile> ReadDefinitions(DirectoryInfo folder, string subject)
     {
         if (!folder.Exists)
             throw new ConfigurationException(subject, "", $"There is no folder '{folder.FullName}'.");
@@ -41,7 +61,7 @@ internal static class WorkflowFolder
         if (!folder.Exists || FilesIn(folder).Count == 0)
             return known;
 
-        foreach (var file in Read(folder, subject))
+        foreach (var file in ReadDefinitions(folder, subject))
         {
             if (file.Parse(faults: []) is { } parsed)
                 known.TryAdd(parsed.Id, file);
@@ -57,19 +77,33 @@ internal static class WorkflowFolder
         return name.StartsWith('.') ? "%2E" + name[1..] : name;
     }
 
-    private static List<string> FilesIn(DirectoryInfo folder)
+    private static string WorkflowBeside(string results) => Path.ChangeExtension(Path.ChangeExtension(results, null), "json");
+
+    /// <summary>The id of a workflow may end with ".results" too.</summary>
+    private static bool HasResults(string path) => Path.GetExtension(path).ToLowerInvariant() switch
+    {
+        ".yaml" or ".yml" => true,
+        _ => path.EndsWith(".results.json", StringComparison.OrdinalIgnoreCase) && File.Exists(WorkflowBeside(path)),
+    };
+
+    private static List<string> FilesIn(DirectoryInfo folder) => FilesIn(folder, "*.json").FindAll(path => !HasResults(path));
+
+    private static List<string> FilesIn(DirectoryInfo folder, string pattern)
     {
         var search = new EnumerationOptions
         {
             RecurseSubdirectories = true, MatchCasing = MatchCasing.CaseInsensitive,
         };
-        return [.. Directory.GetFiles(folder.FullName, "*.json", search).Order(StringComparer.Ordinal)];
+        return [.. Directory.GetFiles(folder.FullName, pattern, search).Order(StringComparer.Ordinal)];
     }
 }
 
 /// <summary>The name is the path below the folder.</summary>
 internal sealed record WorkflowFile(string Name, string Json)
 {
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ResultsFile? Results { get; init; }
+
     /// <summary>Returns null and adds to the faults if the file has no definition with an id.</summary>
     public ParsedFile? Parse(List<ConfigurationFault> faults)
     {
@@ -78,7 +112,7 @@ internal sealed record WorkflowFile(string Name, string Json)
             var document = DefinitionContent.Parse(Json, Name);
             StableForm.Detach(document);
             if (References.Text(document["definitionId"]) is { Length: > 0 } id)
-                return new(Name, id, document);
+                return new(Name, id, document) { Canned = Results?.Read(document, faults) ?? CannedCases.None };
             faults.Add(new(Name, "definitionId: The definition has no definitionId."));
         }
         catch (DefinitionException refusal)
@@ -92,6 +126,8 @@ internal sealed record WorkflowFile(string Name, string Json)
 
 internal sealed record ParsedFile(string Name, string Id, JsonObject Document)
 {
+    public CannedCases Canned { get; init; } = CannedCases.None;
+
     public IEnumerable<JsonObject> Steps => DefinitionNodes.All(Document["root"]);
 
     /// <summary>Adds the names of the file and of the innermost step at the fault's path.</summary>

@@ -1,14 +1,16 @@
 using System.ComponentModel;
 using Masterplan.Activities.Steps;
+using Masterplan.Host.Clusters.Runbooks;
 using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Store;
 
 namespace Masterplan.Host.Elsa.Definitions.Files;
 
 /// <summary>Exports published workflows as files, and publishes files.</summary>
 internal sealed class WorkflowSync(
     IWorkflowDefinitions definitions, DefinitionModel models, StableForm form, SyncMarks marks,
-    Release release, IActivityRegistry registry)
+    Release release, IActivityRegistry registry, ISharedStore store)
 {
     /// <summary>Only the export of an admin lets later files replace an edit from Studio.</summary>
     public async Task<IReadOnlyList<ExportedWorkflow>> ExportAsync(bool isAdmin, CancellationToken token)
@@ -60,6 +62,7 @@ internal sealed class WorkflowSync(
 
             await revision.PublishAllAsync(changed.ConvertAll(change => change.File.Document));
             await marks.SetAsync(SyncMark.Applied, files.ConvertAll(one => (one.Id, form.Of(one.Document))));
+            await Task.WhenAll(files.Select(file => CannedResults.StoreAsync(store, file.Id, file.Canned.Usual)));
         }
     }
 
