@@ -9,6 +9,7 @@ using Masterplan.Host.Clusters.Steering;
 using Masterplan.Host.Elsa.Definitions.Files;
 using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Host.Elsa.Runs;
+using Masterplan.Host.Setup;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Json;
@@ -36,10 +37,14 @@ internal static class OwnRunEndpoint
         var start = await services.GetRequiredService<Starter>()
             .PrepareAsync(workflow.DefinitionId, new(CorrelationId: name, entry, null, null, inputs, null), context)
             ?? throw new ConfigurationException($"The workflow '{request.Workflow}'", "", "It was just retracted.");
-        var same = await FindSameAsync(services.GetRequiredService<IWorkflowInstances>(), start, token);
+
+        // A command that has started its own host continues the run that it was interrupted in.
+        var queues = services.GetRequiredService<IStartQueues>();
+        var waitsItsTurn = services.GetRequiredService<HostSetup>().Begin.IsCompleted && await queues.HasQueueAsync(workflow.Id, name);
+        var same = waitsItsTurn ? null : await FindSameAsync(services.GetRequiredService<IWorkflowInstances>(), start, token);
         var id = same ?? await services.GetRequiredService<IWorkflowRuntime>().StartAsync(start, token);
         context.Concerns(name, id);
-        return new(id, Rejoined: same is not null);
+        return new(id, Rejoined: same is not null) { Queued = await queues.DescribeWaitAsync(id, token) };
     }
 
     private static async Task<RunPreview> PlanAsync(string name, OwnRunRequest request, HttpContext context)
@@ -119,4 +124,8 @@ internal sealed record OwnRunRequest(string? Workflow, Dictionary<string, string
     public string? Case { get; init; }
 }
 
-internal sealed record OwnRun(string Run, bool Rejoined);
+internal sealed record OwnRun(string Run, bool Rejoined)
+{
+    [Description("What the run waits for, if it is in a queue.")]
+    public string? Queued { get; init; }
+}

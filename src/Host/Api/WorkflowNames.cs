@@ -9,7 +9,7 @@ namespace Masterplan.Host.Api;
 
 /// <summary>The names of workflows, and the clusters of users' own ones. The store has only ids.</summary>
 internal sealed class WorkflowNames(
-    IWorkflowDefinitions definitions, IWorkflowInstances instances, ShippedWorkflows shipped, ActiveRuns active)
+    IWorkflowDefinitions definitions, IWorkflowInstances instances, ShippedWorkflows shipped, ActiveRuns active, IStartQueues queues)
 {
     private KnownWorkflows? _known;
     private NamedClusters? _named;
@@ -21,7 +21,8 @@ internal sealed class WorkflowNames(
             return run;
         var workflow = (await AllAsync(cancellationToken)).GetValueOrDefault(run.Definition);
         var cluster = await ClusterOfAsync(run, cancellationToken);
-        return run with { Workflow = workflow?.Name, Cluster = cluster };
+        var isQueued = !run.IsOver && await queues.DescribeWaitAsync(run.Id, cancellationToken) is not null;
+        return run with { Workflow = workflow?.Name, Cluster = cluster, IsQueued = isQueued };
     }
 
     /// <summary>A filter for a cluster then also finds its scheduled runs, and users' runs on it.</summary>

@@ -37,6 +37,9 @@ internal static class RunCommand
 
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Works, CloudNeed.Always, cancellationToken);
         var started = await host.PostAsync<OwnRun>(parsed.ClusterPath("/runs"), request, cancellationToken);
+        if (started.Queued is { } wait)
+            await Console.Error.WriteLineAsync($"masterplan: {wait}");
+
         return await new RunSession(host, parsed).FollowAsync(started.Run, started.Rejoined, cancellationToken);
     }
 

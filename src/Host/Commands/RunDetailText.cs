@@ -20,6 +20,9 @@ internal static class RunDetailText
         foreach (var step in detail.Steps)
             Write(step, [.. detail.Open]);
 
+        foreach (var wait in detail.Queued)
+            Console.WriteLine(wait);
+
         foreach (var operation in detail.Operations)
             Write(operation);
 

@@ -22,8 +22,6 @@ internal class ChildDispatcher(RuntimeStore store, WorkflowGraphs graphs, Runtim
         var workflow = context.WorkflowExecutionContext;
         var child = (await GraphAsync(definition.Id)).Workflow;
         var activation = child.Activation;
-        if (activation != ActivationStrategy.Always)
-            await CheckAsync(workflow, activation, definition.DefinitionId, string.IsNullOrEmpty(correlationId) ? null : correlationId);
         var id = InstanceFactory.Hash($"{workflow.Id}|{context.Id}|{context.State.Retries}|{index}");
         var values = (input ?? []).ToDictionary(pair => pair.Key, pair => Values.Plain(pair.Value));
         values.TryAdd("ParentInstanceId", workflow.Id);
@@ -45,24 +43,26 @@ internal class ChildDispatcher(RuntimeStore store, WorkflowGraphs graphs, Runtim
             CreatedAt = workflow.Now,
         };
         var run = InstanceFactory.Create(row, values) with { Activation = activation };
+        if (activation != ActivationStrategy.Always)
+            await CheckAsync(workflow, run);
         workflow.Checkpoint.Children.Add(Lineage.Below(workflow, waits).AddTo(run));
         return id;
     }
 
-    private Task<bool> CheckAsync(
-        WorkflowExecutionContext workflow, ActivationStrategy activation, string definitionId, string? correlationId)
+    private Task<bool> CheckAsync(WorkflowExecutionContext workflow, NewInstance run)
     {
+        var (activation, definitionId, correlationId) = (run.Activation, run.Row.DefinitionId, run.Row.CorrelationId);
         var sibling = workflow.Checkpoint.Children.Find(child => activation switch
         {
             ActivationStrategy.Singleton => child.Row.DefinitionId == definitionId,
             ActivationStrategy.Correlation => correlationId is not null && child.Row.CorrelationId == correlationId,
             _ => correlationId is not null && child.Row.CorrelationId == correlationId && child.Row.DefinitionId == definitionId,
         });
-        if (sibling is not null)
+        if (sibling is not null && !StartQueue.Applies(activation, correlationId))
             throw new AlreadyRunningException(definitionId, correlationId, sibling.Row.Id, sibling.Row.DefinitionId);
         return store.WriteAsync(session =>
         {
-            ActivationRule.Check(session, activation, definitionId, correlationId);
+            ActivationRule.Check(session, run, workflow.Checkpoint.Children);
             return true;
         });
     }

@@ -135,6 +135,8 @@ internal sealed class DefinitionReader(IActivityRegistry registry, WorkflowActiv
             "SingletonStrategy" => ActivationStrategy.Singleton,
             "CorrelationStrategy" => ActivationStrategy.Correlation,
             "CorrelatedSingletonStrategy" => ActivationStrategy.CorrelatedSingleton,
+            "QueuedSingletonStrategy" => ActivationStrategy.QueuedSingleton,
+            "QueuedCorrelatedSingletonStrategy" => ActivationStrategy.QueuedCorrelatedSingleton,
             _ => ActivationStrategy.Always,
         };
     }

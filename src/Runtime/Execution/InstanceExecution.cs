@@ -40,7 +40,8 @@ internal sealed class InstanceExecution(
             if (stopping.IsCancellationRequested || !await TakeStepAsync())
             {
                 // A signal without work came during the last step, whose checkpoint therefore says that the run continues.
-                if (!stopping.IsCancellationRequested && Instance.SubStatus == WorkflowSubStatus.Executing)
+                // Or the run is new, and has to wait in its queue.
+                if (!stopping.IsCancellationRequested && Instance.SubStatus is WorkflowSubStatus.Executing or WorkflowSubStatus.Pending)
                     return await CommitAsync();
                 await services.Store.ReleaseAsync(Instance);
                 return false;

@@ -1,5 +1,6 @@
 using Masterplan.Runtime.Activities;
 using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Store;
 
 namespace Masterplan.Runtime.Execution;
 
@@ -7,7 +8,7 @@ namespace Masterplan.Runtime.Execution;
 internal static class StepOrder
 {
     public static ActivityExecutionContext? Next(WorkflowExecutionContext workflow) =>
-        workflow.Unwinding.Children.Count > 0
+        workflow.Unwinding.Children.Count > 0 || StartQueue.Holds(workflow)
             ? null
             : workflow.Pending.Values.FirstOrDefault(step => !WaitsForCleanUp(step) && !WouldHideStop(step));
 

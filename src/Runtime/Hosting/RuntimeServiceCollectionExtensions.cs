@@ -107,6 +107,7 @@ public static class RuntimeServiceCollectionExtensions
         services.AddSingleton<IWorkflowPreviews, WorkflowPreviews>();
         services.AddSingleton<IDefinitionCatalog, DefinitionCatalog>();
         services.AddSingleton<IWorkflowInstances, WorkflowInstances>();
+        services.AddSingleton<IStartQueues, StartQueues>();
         services.AddSingleton<IRunHistory, RunHistory>();
         services.AddSingleton<IHttpWaits, HttpWaits>();
         services.AddSingleton<IEntryPoints, EntryPoints>();

@@ -140,8 +140,10 @@ internal sealed partial class WorkflowRuntime(
                     throw new AlreadyRunningException(request.DefinitionId, correlationId, running, definitionId);
         }
 
-        ActivationRule.Check(session, activation, request.DefinitionId, request.CorrelationId);
+        created = created with { Activation = activation };
+        ActivationRule.Check(session, created, siblings: []);
         session.Add(CheckpointStatements.Of(created));
+        StartQueue.Enter(session, created);
         return created.Row.Id;
     }
 

@@ -83,7 +83,7 @@ internal static class CheckpointStatements
         : RuntimeJson.Serialize(
             new { type = exception.GetType().FullName, message = exception.Message, stackTrace = exception.StackTrace });
 
-    private static SqlStatement Bookmark(string id, Bookmark bookmark) => new(
+    public static SqlStatement Bookmark(string id, Bookmark bookmark) => new(
         Sql.InsertBookmark,
         bookmark.Id, id, bookmark.Name, bookmark.Hash, bookmark.Payload is null ? null : Values.JsonOf(bookmark.Payload),
         bookmark.ActivityId, bookmark.ActivityNodeId, bookmark.ActivityInstanceId, bookmark.CallbackMethodName, bookmark.AutoBurn,

@@ -66,6 +66,7 @@ internal static class EventPublication
         var run = InstanceFactory.Create(
             trigger, InstanceFactory.Hash($"{published.Id}|{trigger.Id}"), published.CorrelationId, input, now);
         session.Add(CheckpointStatements.Of(published.Lineage?.AddTo(run) ?? run));
+        StartQueue.Enter(session, run);
         return run.Row;
     }
 }

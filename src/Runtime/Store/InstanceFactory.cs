@@ -18,8 +18,9 @@ internal static class InstanceFactory
     }
 
     public static NewInstance Create(
-        TriggerRow trigger, string id, string? correlationId, IDictionary<string, object?> input, DateTimeOffset now) => Create(
-        new InstanceRow
+        TriggerRow trigger, string id, string? correlationId, IDictionary<string, object?> input, DateTimeOffset now)
+    {
+        var row = new InstanceRow
         {
             Id = id,
             DefinitionId = trigger.DefinitionId,
@@ -29,8 +30,9 @@ internal static class InstanceFactory
             RootInstanceId = id,
             TriggerActivityId = trigger.ActivityId,
             CreatedAt = now,
-        },
-        input);
+        };
+        return Create(row, input) with { Activation = trigger.Activation };
+    }
 
     /// <summary>16 hexadecimal digits, always the same for the same text.</summary>
     public static string Hash(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)).AsSpan(0, 8));
@@ -39,13 +41,22 @@ internal static class InstanceFactory
 internal static class ActivationRule
 {
     /// <summary>The id of the run that prevents the start, or null.</summary>
-    public static string? FindBlocking(WriteSession session, ActivationStrategy strategy, string definitionId, string? correlationId) =>
-        Find(session, strategy, definitionId, correlationId)?.Id;
+    public static string? FindBlocking(WriteSession session, ActivationStrategy strategy, string definitionId, string? correlationId)
+    {
+        if (!StartQueue.Applies(strategy, correlationId))
+            return Find(session, strategy, definitionId, correlationId)?.Id;
+
+        var ahead = StartQueue.Ahead(session, strategy, definitionId, correlationId);
+        return ahead.Count > StartQueue.MostWaiting ? ahead[0] : null;
+    }
 
     /// <summary>Throws <see cref="AlreadyRunningException"/> if an unfinished run prevents the start.</summary>
-    public static void Check(WriteSession session, ActivationStrategy strategy, string definitionId, string? correlationId)
+    public static void Check(WriteSession session, NewInstance run, IEnumerable<NewInstance> siblings)
     {
-        if (Find(session, strategy, definitionId, correlationId) is { } running)
+        var (strategy, definitionId, correlationId) = (run.Activation, run.Row.DefinitionId, run.Row.CorrelationId);
+        if (StartQueue.Applies(strategy, correlationId))
+            StartQueue.Check(session, run, siblings);
+        else if (Find(session, strategy, definitionId, correlationId) is { } running)
             throw new AlreadyRunningException(definitionId, correlationId, running.Id, running.DefinitionId);
     }
 

@@ -168,8 +168,8 @@ internal sealed class RuntimeStore(
     private void Write(WriteSession session, Checkpoint checkpoint, List<SqlStatement> statements, DateTimeOffset now)
     {
         // First, because a refusal must not leave earlier statements behind.
-        foreach (var child in checkpoint.Children)
-            ActivationRule.Check(session, child.Activation, child.Row.DefinitionId, child.Row.CorrelationId);
+        for (var i = 0; i < checkpoint.Children.Count; i++)
+            ActivationRule.Check(session, checkpoint.Children[i], checkpoint.Children.Take(i));
         var row = checkpoint.Instance;
         var (owner, until) = (options.HostName, checkpoint.Release ? (DateTimeOffset?)null : now + options.LeaseDuration);
         var save = new SqlStatement(
@@ -184,6 +184,10 @@ internal sealed class RuntimeStore(
         session.Add(statements);
         checkpoint.Signals.Clear();
         checkpoint.Published.Clear();
+        if (checkpoint.Children.Count > 0)
+            StartQueue.Enter(session, checkpoint.Children);
+        if (row.Status == WorkflowStatus.Finished)
+            StartQueue.Leave(session, checkpoint, now);
         CancelChildren(session, checkpoint, now);
         foreach (var published in checkpoint.PublishedEvents)
             checkpoint.Published.Add(EventPublication.Publish(session, published, now));

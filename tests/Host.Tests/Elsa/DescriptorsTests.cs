@@ -10,7 +10,7 @@ public sealed class DescriptorsTests(SharedServer shared) : IClassFixture<Shared
 {
     [Fact]
     public async Task Every_activation_strategy_that_is_enforced_is_offered() =>
-        (await GetAsync("workflow-activation-strategies"))["items"]!.AsArray().Select(strategy => (string)strategy!["displayName"]!).ShouldBe(["Always", "Correlated singleton", "Correlation", "Singleton"]);
+        (await GetAsync("workflow-activation-strategies"))["items"]!.AsArray().Select(strategy => (string)strategy!["displayName"]!).ShouldBe(["Always", "Correlated singleton", "Correlation", "Singleton", "Singleton with queue", "Correlated singleton with queue"]);
 
     [Fact]
     public async Task A_step_of_a_cluster_offers_the_clusters_that_are_known_by_now()

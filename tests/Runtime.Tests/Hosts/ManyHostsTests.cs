@@ -211,6 +211,26 @@ public sealed class ManyHostsTests(SharedDatabase database) : IClassFixture<Shar
     }
 
     [Fact]
+    public async Task Queued_runs_from_two_hosts_all_get_a_turn_of_their_own()
+    {
+        var connection = database.NewConnection();
+        await using var one = await StartAsync(connection, "one", new Probes());
+        await using var two = await StartAsync(connection, "two", new Probes());
+        var definition = Definition("queued", Delay("Work", "00:00:00.02"));
+        definition["options"] = new JsonObject { ["activationStrategyType"] = "Masterplan.QueuedSingletonStrategy" };
+        await one.Definitions.ImportAsync(definition.ToJsonString(), Cancelled);
+
+        var works = await Task.WhenAll(Enumerable.Range(0, 20).Select(async i =>
+        {
+            var run = await one.WaitAsync(await (i % 2 == 0 ? one : two).Runtime.StartAsync(new("queued"), Cancelled));
+            return (await one.Instances.ExecutionsAsync(run.Id, cancellationToken: Cancelled))[0];
+        }));
+
+        var ordered = works.OrderBy(work => work.StartedAt).ToList();
+        ordered.Zip(ordered.Skip(1)).ShouldAllBe(pair => pair.First.CompletedAt <= pair.Second.StartedAt);
+    }
+
+    [Fact]
     public async Task What_one_host_publishes_the_other_sees()
     {
         var connection = database.NewConnection();

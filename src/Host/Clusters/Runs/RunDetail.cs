@@ -33,6 +33,9 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
     /// <summary>What the run left unchanged, and what else people should know.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
+    /// <summary>A sentence about this run or each child that waits in the queue of a singleton.</summary>
+    public IReadOnlyList<string> Queued { get; init; } = [];
+
     /// <summary>The operations that the run's steps have started. Their changes count as the run's too.</summary>
     public IReadOnlyList<StartedOperation> Operations { get; init; } = [];
 

@@ -5,7 +5,7 @@ using Masterplan.Runtime.Runs;
 namespace Masterplan.Host.Clusters.Runs;
 
 /// <summary>Reads a run with all its changes: its own, and those of the operations that it has started.</summary>
-internal sealed class RunDetails(IWorkflowInstances instances, IRunHistory history, ChangeLog log)
+internal sealed class RunDetails(IWorkflowInstances instances, IRunHistory history, ChangeLog log, IStartQueues queues)
 {
     public async Task<RunDetail> ReadAsync(string run, CancellationToken token) =>
         await OfAsync(await RunDetail.ReadTreeAsync(history, run, token), token);
@@ -24,6 +24,19 @@ internal sealed class RunDetails(IWorkflowInstances instances, IRunHistory histo
             operations.Add(new(started.Run, started.Changes.Count, started.Problem));
         }
 
-        return RunDetail.Of(tree, changes) with { Operations = operations };
+        return RunDetail.Of(tree, changes) with { Operations = operations, Queued = await QueuedAsync(tree, token) };
+    }
+
+    private async Task<List<string>> QueuedAsync(RunTree tree, CancellationToken token)
+    {
+        var waits = new List<string>();
+        var begun = tree.Executions.Select(execution => execution.InstanceId).ToHashSet();
+        foreach (var run in tree.Instances.Where(run => run.FinishedAt is null && !begun.Contains(run.Id)))
+        {
+            if (await queues.DescribeWaitAsync(run.Id, token) is { } wait)
+                waits.Add(wait);
+        }
+
+        return waits;
     }
 }

@@ -36,11 +36,15 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsTimedOut { get; init; }
 
+    /// <summary>The run has not begun, and waits for its turn.</summary>
+    public bool IsQueued { get; init; }
+
     [JsonIgnore]
     public string StatusText => this switch
     {
         { IsIdle: true } => "nothing to do",
         { IsTimedOut: true } => "timed out",
+        { IsQueued: true, IsPaused: false } => "queued",
         _ => Status,
     };
 

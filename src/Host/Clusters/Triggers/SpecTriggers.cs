@@ -39,6 +39,7 @@ internal sealed class SpecTriggers(
     IDbContextFactory<ClusterDatabase> databases,
     ClusterRegistry registry,
     IWorkflowInstances instances,
+    IStartQueues queues,
     ITriggerStarter starter,
     TimeProvider clock)
 {
@@ -192,7 +193,12 @@ internal sealed class SpecTriggers(
     private async Task<WorkflowInstance?> FindActiveAsync(ClusterTrigger trigger, CancellationToken token)
     {
         var last = await instances.FindAsync(trigger.State.LastRun ?? "", token);
-        return last is { FinishedAt: null } ? last : null;
+        if (last is not { FinishedAt: null })
+            return null;
+
+        // A finding stays due instead, because the active run may resolve it.
+        var mayQueue = trigger.Spec.Finding.Length == 0 && last.SubStatus != WorkflowSubStatus.Interrupted;
+        return mayQueue && await queues.HasQueueAsync(last.DefinitionVersionId, last.CorrelationId) ? null : last;
     }
 
     private async Task ReportAsync(ClusterTrigger trigger, string problem, CancellationToken token)

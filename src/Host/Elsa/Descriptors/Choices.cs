@@ -47,6 +47,10 @@ internal static class Choices
             "No run starts while one of any workflow with the same correlation id is under way."),
         new("Elsa.Workflows.Runtime.ActivationValidators.SingletonStrategy, Elsa.Workflows.Runtime", "Singleton",
             "No run starts while another of this workflow is under way."),
+        new("Masterplan.QueuedSingletonStrategy", "Singleton with queue",
+            "One run of this workflow works at a time. Up to 100 others wait for their turn."),
+        new("Masterplan.QueuedCorrelatedSingletonStrategy", "Correlated singleton with queue",
+            "The same for each correlation id, which is usually the cluster."),
     ];
 
     public static readonly Choice[] LogPersistenceStrategies =

@@ -37,6 +37,7 @@ public sealed record Status(Tone Tone, string Text)
         { Status: "failed" } => Bad(run.StatusText),
         { Status: "cancelled" } => Idle("cancelled"),
         { IsPaused: true } => Warn("paused"),
+        { IsQueued: true } => Pending(run.StatusText),
         _ => Busy("running"),
     };
 }

@@ -28,7 +28,8 @@ internal sealed class NamedRuns(WorkflowNames workflows, IWorkflowInstances inst
     public async Task<NamedRun> NameAsync(RunLine run, CancellationToken cancellationToken)
     {
         var workflow = (await workflows.AllAsync(cancellationToken)).GetValueOrDefault(run.Definition);
-        var cluster = (await workflows.CompleteAsync(run, cancellationToken)).Cluster;
+        run = await workflows.CompleteAsync(run, cancellationToken);
+        var cluster = run.Cluster;
         return new(run.Id, workflow?.Name ?? run.Definition, cluster, await StatusAsync(run, cancellationToken), run.StartedAt)
         {
             FinishedAt = run.FinishedAt,

@@ -104,4 +104,10 @@ public enum ActivationStrategy
 
     /// <summary>Any run of the definition with the same correlation id. Runs without one always start.</summary>
     CorrelatedSingleton,
+
+    /// <summary>As <see cref="Singleton"/>, but the new run waits for its turn.</summary>
+    QueuedSingleton,
+
+    /// <summary>As <see cref="CorrelatedSingleton"/>, but the new run waits for its turn.</summary>
+    QueuedCorrelatedSingleton,
 }

@@ -48,15 +48,14 @@ internal sealed class Schedules(
             correlationId: null,
             new Dictionary<string, object?> { [ScheduleFiring.InputKey] = Values.Plain(firing) },
             now);
-        var statements = CheckpointStatements.Of(run);
-        var (isFired, running) = await store.WriteAsync(session => Fire(session, trigger, next, statements));
+        var (isFired, running) = await store.WriteAsync(session => Fire(session, trigger, next, run));
         if (isFired)
             Notify(trigger, run, firing, running, next);
     }
 
     /// <summary>Does nothing if the trigger has fired, changed or been retracted in the meantime.</summary>
     private static (bool IsFired, string? Running) Fire(
-        WriteSession session, TriggerRow trigger, DateTimeOffset? next, List<SqlStatement> statements)
+        WriteSession session, TriggerRow trigger, DateTimeOffset? next, NewInstance run)
     {
         if (session.Execute("UPDATE Triggers SET DueAt=@p2 WHERE Id=@p0 AND DueAt=@p1", trigger.Id, trigger.DueAt, next) == 0)
             return (false, null);
@@ -65,7 +64,8 @@ internal sealed class Schedules(
             return (false, null);
         if (ActivationRule.FindBlocking(session, trigger.Activation, trigger.DefinitionId, correlationId: null) is { } running)
             return (true, running);
-        session.Add(statements);
+        session.Add(CheckpointStatements.Of(run));
+        StartQueue.Enter(session, run);
         return (true, null);
     }
 
