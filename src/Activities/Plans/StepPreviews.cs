@@ -24,6 +24,12 @@ internal sealed class StepPreviews(Preview preview, CancellationToken cancellati
 
         if (context.Activity is NamedClusterActivity named && named.ClusterOf(context) != preview.Plan.Name)
         {
+            if (await preview.Part<OtherClusters>().FindAsync(named.ClusterOf(context), preview, cancellationToken) is { } other)
+            {
+                await new StepPreviews(other, cancellationToken).VisitAsync(context, title, step);
+                return;
+            }
+
             preview.NotPreviewed.Enqueue($"{step}, for another cluster");
             (context.Activity as ISucceedsInPreview)?.Succeed(context);
             return;

@@ -20,11 +20,21 @@ internal static class OwnInputs
     /// <summary>Why the workflow cannot be started for this cluster.</summary>
     public static IEnumerable<ConfigurationFault> Misfits(WorkflowDefinition workflow, string cluster)
     {
-        if (!HasCluster(workflow))
+        var root = workflow.Document["root"] as JsonObject ?? [];
+        var named = ClusterSteps.Named(root).ToList();
+        if (named.Contains(cluster))
+            yield break;
+
+        var names = string.Join(" or ", named.Select(name => $"'{name}'"));
+        if (named.Count > 0 && !(HasCluster(workflow) && ClusterSteps.TakesClusterOfRun(root)))
+            yield return new("", $"No step acts on '{cluster}', because each names cluster {names}. Start the workflow for {names}.");
+        else if (!HasCluster(workflow))
             yield return new("", "It has no input 'Cluster', so it cannot be started for a cluster. Add that input in Studio.");
-        foreach (var other in WorkflowNames.ClustersIn(workflow.Document["root"]).Except([cluster]))
-            yield return new("", $"A step names cluster '{other}', and would act on it. Clear that step's 'Cluster' field in Studio.");
     }
+
+    /// <summary>The clusters that steps name, besides that of the run.</summary>
+    public static List<string> OtherClusters(WorkflowDefinition workflow, string cluster) =>
+        [.. ClusterSteps.Named(workflow.Document["root"]).Except([cluster])];
 
     public static JsonObject Read(WorkflowDefinition workflow, string cluster, IReadOnlyDictionary<string, string> texts)
     {

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Access;
 using Masterplan.Host.Clusters.Operations;
@@ -6,6 +7,7 @@ using Masterplan.Host.Clusters.Plans;
 using Masterplan.Host.Clusters.Runbooks;
 using Masterplan.Host.Clusters.Schedules;
 using Masterplan.Host.Clusters.Steering;
+using Masterplan.Host.Elsa.Definitions;
 using Masterplan.Host.Elsa.Definitions.Files;
 using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Host.Elsa.Runs;
@@ -25,7 +27,7 @@ internal static class OwnRunEndpoint
         api.MapPost("/clusters/{name}/runs", StartAsync).Audited("Start a workflow", AccessRole.Operator)
             .Answers<OwnRun>("Starts a published workflow of your own, or names its active run with the same inputs.", 400);
         api.MapPost("/clusters/{name}/dry-run", PlanAsync).Audited("Plan a workflow", AccessRole.Operator)
-            .Answers<RunPreview>("What a workflow of your own would do with these inputs. Changes nothing.", 400);
+            .Answers<OwnRunPreview>("What a workflow of your own would do with these inputs. Changes nothing.", 400);
     }
 
     public static async Task<OwnRun> StartAsync(string name, OwnRunRequest request, HttpContext context)
@@ -44,10 +46,14 @@ internal static class OwnRunEndpoint
         var same = waitsItsTurn ? null : await FindSameAsync(services.GetRequiredService<IWorkflowInstances>(), start, token);
         var id = same ?? await services.GetRequiredService<IWorkflowRuntime>().StartAsync(start, token);
         context.Concerns(name, id);
-        return new(id, Rejoined: same is not null) { Queued = await queues.DescribeWaitAsync(id, token) };
+        return new(id, Rejoined: same is not null)
+        {
+            Queued = await queues.DescribeWaitAsync(id, token),
+            OtherClusters = OwnInputs.OtherClusters(workflow, name),
+        };
     }
 
-    private static async Task<RunPreview> PlanAsync(string name, OwnRunRequest request, HttpContext context)
+    private static async Task<OwnRunPreview> PlanAsync(string name, OwnRunRequest request, HttpContext context)
     {
         var (workflow, inputs) = await CheckAsync(name, request, context);
         var values = RuntimeJson.Deserialize<Dictionary<string, object?>>(inputs.ToJsonString())!;
@@ -70,8 +76,20 @@ internal static class OwnRunEndpoint
         await new OperationScope(services, RunInput.Of(name), token).KnownAsync();
         var checks = services.GetRequiredService<ClusterChecks>();
         await checks.UsableAsync(name, token);
+        foreach (var other in OwnInputs.OtherClusters(workflow, name))
+        {
+            if (await services.GetRequiredService<ClusterRegistry>().FindAsync(other, token) is not null)
+                await checks.UsableAsync(other, token);
+            else if (!MayCreate(workflow).Contains(other))
+                throw OwnInputs.Refusal(workflow, [new("", $"A step names cluster '{other}', which does not exist. Correct the name.")]);
+        }
+
         return (workflow, inputs);
     }
+
+    private static IEnumerable<string> MayCreate(WorkflowDefinition workflow) => DefinitionNodes.All(workflow.Document["root"])
+        .Where(step => DefinitionNodes.Literal(step["operation"]) is WorkflowIds.Bootstrap or WorkflowIds.Apply)
+        .SelectMany(ClusterSteps.Named);
 
     private static async Task<string?> FindSameAsync(IWorkflowInstances instances, StartRequest start, CancellationToken token)
     {
@@ -128,4 +146,7 @@ internal sealed record OwnRun(string Run, bool Rejoined)
 {
     [Description("What the run waits for, if it is in a queue.")]
     public string? Queued { get; init; }
+
+    [Description("Further clusters that the workflow's steps name.")]
+    public IReadOnlyList<string> OtherClusters { get; init; } = [];
 }

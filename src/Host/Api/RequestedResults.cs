@@ -23,7 +23,7 @@ internal static class RequestedResults
             throw Refusal("Only a rehearsal takes it. Here, the commands would really run, so nothing was started.");
 
         // Steps may work on the nodes of other clusters.
-        var hasOthers = WorkflowNames.ClustersIn(workflow.Document["root"]).Any(named => named != cluster);
+        var hasOthers = OwnInputs.OtherClusters(workflow, cluster).Count > 0;
         var plan = await services.GetRequiredService<ClusterRegistry>().PlanAsync(cluster, context.RequestAborted);
         var faults = new List<ConfigurationFault>();
         var canned = file.Read(workflow.Document, faults, hasOthers ? null : plan);

@@ -1,6 +1,7 @@
 using Masterplan.Host.Clusters.Claims;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Elsa.Definitions;
 using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
@@ -56,22 +57,9 @@ internal sealed class WorkflowNames(
     private static KnownWorkflow Describe(WorkflowDefinition definition)
     {
         var name = string.IsNullOrWhiteSpace(definition.Name) ? definition.DefinitionId : definition.Name;
-        var clusters = ClustersIn(definition.Document["root"]).Distinct().ToList();
+        var clusters = ClusterSteps.Named(definition.Document["root"]).ToList();
         return new(name, clusters is [var only] ? only : null);
     }
-
-    public static IEnumerable<string> ClustersIn(JsonNode? node) => node switch
-    {
-        JsonObject step when LiteralCluster(step) is { Length: > 0 } cluster => [cluster],
-        JsonObject fields => fields.SelectMany(field => ClustersIn(field.Value)),
-        JsonArray items => items.SelectMany(ClustersIn),
-        _ => [],
-    };
-
-    private static string? LiteralCluster(JsonObject step) =>
-        (step["cluster"] as JsonObject)?["expression"] is JsonObject expression && References.Text(expression["type"]) == "Literal"
-            ? References.Text(expression["value"])
-            : null;
 
     private async Task<string?> ClusterOfAsync(RunLine run, CancellationToken cancellationToken)
     {

@@ -28,12 +28,18 @@ internal static class DryRun
 
     public static int Print(ParseResult parsed, RunPreview preview)
     {
-        parsed.Print([preview], () =>
+        var others = (preview as OwnRunPreview)?.OtherClusters ?? [];
+        parsed.Print([(object)preview], () =>
         {
             Console.WriteLine($"Dry run of '{preview.Workflow}' for cluster '{preview.Cluster}'{CloudName.Suffix(preview.Cloud)}.");
             WriteSections(parsed, preview);
+            foreach (var other in others)
+            {
+                Console.WriteLine($"\nThe same run, on cluster '{other.Cluster}':");
+                WriteSections(parsed, other);
+            }
         });
-        return ExitCodeOf(preview);
+        return others.Append(preview).Max(ExitCodeOf);
     }
 
     public static void WriteSections(ParseResult parsed, RunPreview preview)

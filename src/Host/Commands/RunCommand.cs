@@ -37,6 +37,8 @@ internal static class RunCommand
 
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Works, CloudNeed.Always, cancellationToken);
         var started = await host.PostAsync<OwnRun>(parsed.ClusterPath("/runs"), request, cancellationToken);
+        foreach (var other in started.OtherClusters)
+            await Console.Error.WriteLineAsync($"masterplan: The workflow also acts on cluster '{other}'.");
         if (started.Queued is { } wait)
             await Console.Error.WriteLineAsync($"masterplan: {wait}");
 
@@ -46,7 +48,7 @@ internal static class RunCommand
     private static async Task<int> PlanAsync(ParseResult parsed, OwnRunRequest request, CancellationToken token)
     {
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.Always, token);
-        var preview = await host.PostAsync<RunPreview>(parsed.ClusterPath("/dry-run"), request, token);
+        var preview = await host.PostAsync<OwnRunPreview>(parsed.ClusterPath("/dry-run"), request, token);
         return DryRun.Print(parsed, preview);
     }
 

@@ -64,3 +64,21 @@ internal record RunPreview(string Cluster)
         Warnings = [.. Warnings.Union(found.Warnings)],
     };
 }
+
+/// <summary>The plan of a user's own workflow, for the cluster for which it is started.</summary>
+internal sealed record OwnRunPreview : RunPreview
+{
+    [JsonConstructor]
+    public OwnRunPreview(string cluster)
+        : base(cluster)
+    {
+    }
+
+    public OwnRunPreview(RunPreview first)
+        : base(first)
+    {
+    }
+
+    /// <summary>What the same run would do to further clusters.</summary>
+    public IReadOnlyList<RunPreview> OtherClusters { get; init; } = [];
+}

@@ -57,11 +57,12 @@ internal sealed class RunPreviews(
     }
 
     /// <summary>The plan of a user's own workflow.</summary>
-    public async Task<RunPreview> ReadAsync(string workflow, RunInput input, CancellationToken cancellationToken)
+    public async Task<OwnRunPreview> ReadAsync(string workflow, RunInput input, CancellationToken cancellationToken)
     {
         var scope = new OperationScope(services, input, cancellationToken);
         var footprint = ClusterWorkflows.FootprintOf(workflow);
         var preview = await Preview.OfAsync(services, await scope.PlanAsync(), footprint, cancellationToken);
+        preview.Part<OtherClusters>().AreIncluded = true;
         var found = await WalkAsync(workflow, scope, preview, new(preview), mayLose: false);
 
         var request = new RunPreview(input.Cluster)
@@ -69,7 +70,11 @@ internal sealed class RunPreviews(
             Workflow = workflow,
             Cloud = CloudName.Of(services.GetRequiredService<CloudEndpoint>().IsRehearsal),
         };
-        return request.With(found);
+        var others = new List<RunPreview>();
+        foreach (var other in preview.Part<OtherClusters>().Previews)
+            others.Add(request.With(await new PreviewResult(other).ReadAsync(cancellationToken)) with { Cluster = other.Plan.Name });
+
+        return new OwnRunPreview(request.With(found)) { OtherClusters = others };
     }
 
     public async Task<IReadOnlyList<string>> ConflictsAsync(Operation operation, OperationScope scope)

@@ -15,4 +15,21 @@ internal static class ClusterSteps
 
     public static bool StartsWorkflow(JsonObject step) =>
         $"{step["type"]}" is "Elsa.ExecuteWorkflow" or "Elsa.DispatchWorkflow" or "Elsa.BulkDispatchWorkflows";
+
+    public static IEnumerable<string> Named(JsonNode? root) =>
+        DefinitionNodes.All(root).Select(NamedBy).OfType<string>().Distinct();
+
+    /// <summary>Null if the step's cluster is empty or computed.</summary>
+    public static string? NamedBy(JsonObject step) => DefinitionNodes.Literal(step["cluster"]) is { Length: > 0 } name ? name : null;
+
+    /// <summary>Whether this step, or one inside it, may work on the cluster for which the run was started.</summary>
+    public static bool TakesClusterOfRun(JsonObject step)
+    {
+        if (NamedBy(step) is not null)
+            return false;
+
+        return TypeOf(step) is not null
+            || step.ContainsKey("workflowDefinitionId")
+            || DefinitionNodes.Children(step).Exists(child => TakesClusterOfRun(child.Activity));
+    }
 }

@@ -42,9 +42,10 @@ internal static class OwnWorkflowPages
     private static IResult Ask(string cluster, OwnWorkflow workflow, FormValues? posted, IReadOnlyList<string> faults)
     {
         var fields = workflow.Fields.Append(workflow.Results).OfType<FormField>().Select(field => OperationPages.Filled(field, posted));
+        var others = string.Concat(workflow.OtherClusters.Select(other => $" It also acts on cluster '{other}'."));
         return OperationPages.Show(new(new(cluster, workflow.Name), [.. fields], faults)
         {
-            About = $"{workflow.Description} This workflow starts at once, without a plan.",
+            About = $"{workflow.Description} This workflow starts at once, without a plan.{others}",
             Button = "Start",
         });
     }

@@ -9,10 +9,10 @@ using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Host.Pages.Forms;
 
-/// <summary>The workflows that users have published with an input Cluster.</summary>
+/// <summary>The workflows that users have published for clusters.</summary>
 internal sealed class OwnWorkflows(IWorkflowDefinitions definitions, NamedRuns names, HostSetup host)
 {
-    /// <summary>A workflow whose steps name another cluster would change that one, so it is no action of this one.</summary>
+    /// <summary>A workflow whose steps name only other clusters is no action of this one.</summary>
     public async Task<IReadOnlyList<OwnWorkflow>> ListAsync(string cluster, CancellationToken cancellationToken)
     {
         var found = new List<OwnWorkflow>();
@@ -27,6 +27,7 @@ internal sealed class OwnWorkflows(IWorkflowDefinitions definitions, NamedRuns n
             found.Add(new(id, name, published.Description, OwnInputs.Of(published))
             {
                 Results = host.Cloud is { IsRehearsal: true } ? ResultsFieldOf(published) : null,
+                OtherClusters = OwnInputs.OtherClusters(published, cluster),
             });
         }
 
@@ -55,6 +56,8 @@ internal sealed record OwnWorkflow(string Id, string Name, string? Description, 
 {
     /// <summary>Null outside a rehearsal, and if no step takes canned results.</summary>
     public FormField? Results { get; init; }
+
+    public IReadOnlyList<string> OtherClusters { get; init; } = [];
 
     public IEnumerable<FormField> Fields =>
         from input in Inputs

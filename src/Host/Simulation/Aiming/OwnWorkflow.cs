@@ -27,7 +27,7 @@ internal sealed partial class OwnWorkflow(ParsedFile file, ClusterSpec? given)
 
     public Exercise ExerciseAmong(IEnumerable<ParsedFile> all)
     {
-        var named = WorkflowNames.ClustersIn(file.Document["root"]).FirstOrDefault();
+        var named = ClusterSteps.Named(file.Document["root"]).FirstOrDefault();
         var asks = HasStep("Masterplan.WaitForApproval");
         Hazard[] hazards = [BadChange.Spreading, HostHazards.Cancel];
         return new(file.Id, [file.Id], StartAsync)
