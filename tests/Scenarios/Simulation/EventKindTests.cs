@@ -28,6 +28,12 @@ public sealed class EventKindTests
         int masters, string episodes, string situation, string spec = "") =>
         Script.Of(masters, episodes, spec).ShouldReachAsync(situation);
 
+    [Fact]
+    [Trait("Length", "long")]
+    public Task Readings_and_queues_survive_other_runs_failed_nodes_and_crashes() => Script
+        .Of(masters: 1, "own-drain own-reading@1; worker-hangs own-reading; own-queue own-reading host-killed")
+        .ShouldReachAsync("has read 4 of 4 | own-drain has succeeded | has read 3 of 4 | killed | have taken turns");
+
     [Theory]
     [Trait("Length", "long")]
     [InlineData(1, "chart-moves; chart-moves host-killed@30; replicas-leave; replicas-leave",

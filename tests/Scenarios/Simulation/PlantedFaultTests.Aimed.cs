@@ -166,6 +166,18 @@ public sealed partial class PlantedFaultTests
 
     [Fact]
     [Trait("Length", "long")]
+    [Trait(Breaks, "drawing")]
+    public Task Reading_that_takes_the_lock_is_found() => ShouldBreakAsync("has begun 'Take disruption lock'", Planted(trial =>
+        ReadingEvents.StartAsync(trial.Scene, ReadingEvents.Drawing.Replace("onlyRead", "drain"))));
+
+    [Fact]
+    [Trait("Length", "long")]
+    [Trait(Breaks, "drawing")]
+    public Task Run_that_begins_before_its_turn_is_found() => ShouldBreakAsync("before its turn", Planted(trial =>
+        QueueEvents.StartAsync(trial.Scene, QueueEvents.Drawing.Replace("QueuedSingleton", "AllowAlways"), cancelled: 0)));
+
+    [Fact]
+    [Trait("Length", "long")]
     [Trait(Breaks, "care")]
     public Task Check_that_repairs_and_reports_nothing_is_found() => ShouldBreakAsync(
         "neither repaired nor named", Planted(async trial =>

@@ -19,6 +19,8 @@ internal sealed record EventKind(string Name, Func<Scene, Random, Task<string?>>
         VolumeEvents.DataLost,
         .. UsersWorkflowEvents.All,
         RunbookEvents.OnEachNode,
+        ReadingEvents.Started,
+        QueueEvents.Started,
         RefusalEvents.Unhandled,
         DrawingEvents.Started,
         FailureEvents.Started,
