@@ -15,30 +15,40 @@ internal static class EditorBench
 
     public static Command Create()
     {
-        var command = new Command("editor", $"Opens the designer {Loads} times with an empty cache, as often with a full one, and as often from the list of workflows: how long until it is drawn.") { ServedProgram.Program, ServedProgram.Folder, Chromium, Report.Json };
+        var command = new Command("editor", $"Opens the designer {Loads} times with an empty cache, as often with a full one, and as often from the list of workflows: how long until it is drawn.") { ServedProgram.Program, ServedProgram.Folder, Chromium, Alternation.Against, Alternation.Rounds, Report.Json };
         command.SetAction(async parsed =>
         {
-            await using var served = await ServedProgram.StartAsync(parsed.GetValue(ServedProgram.Program)!, parsed.GetValue(ServedProgram.Folder)!);
-            using var playwright = await Playwright.CreateAsync();
-            var (cold, warm, next) = (new List<double>(), new List<double>(), new List<double>());
-            for (var load = 0; load < Loads; load++)
-            {
-                var profile = Directory.CreateDirectory(Path.Combine(parsed.GetValue(ServedProgram.Folder)!, $"masterplan-profile-{Guid.NewGuid():n}"));
-                await using (var window = await OpenAsync(playwright, parsed.GetValue(Chromium)!, profile.FullName, served))
-                {
-                    cold.Add(await LoadAsync(window));
-                    // The browser keeps compiled code from the second load on.
-                    await LoadAsync(window);
-                    warm.Add(await LoadAsync(window));
-                    next.Add(await GoOnAsync(window));
-                }
-
-                profile.Delete(recursive: true);
-            }
-
-            Report.Write([Row("with an empty cache", cold), Row("with a full cache", warm), Row("from the list of workflows", next)], parsed.GetValue(Report.Json));
+            var program = parsed.GetValue(ServedProgram.Program)!;
+            var rows = parsed.GetValue(Alternation.Against) is { } peer
+                ? await Alternation.CompareAsync(program, peer, parsed.GetValue(Alternation.Rounds), one => TimesAsync(parsed, one, 1))
+                : [.. (await TimesAsync(parsed, program, Loads)).GroupBy(one => one.What, one => one.Time, (what, all) => Row(what, [.. all]))];
+            Report.Write(rows, parsed.GetValue(Report.Json));
         });
         return command;
+    }
+
+    private static async Task<IEnumerable<(string What, double Time)>> TimesAsync(ParseResult parsed, string program, int loads)
+    {
+        var folder = parsed.GetValue(ServedProgram.Folder)!;
+        await using var served = await ServedProgram.StartAsync(program, folder);
+        using var playwright = await Playwright.CreateAsync();
+        var times = new List<(string What, double Time)>();
+        for (var load = 0; load < loads; load++)
+        {
+            var profile = Directory.CreateDirectory(Path.Combine(folder, $"masterplan-profile-{Guid.NewGuid():n}"));
+            await using (var window = await OpenAsync(playwright, parsed.GetValue(Chromium)!, profile.FullName, served))
+            {
+                times.Add(("with an empty cache", await LoadAsync(window)));
+                // The browser keeps compiled code from the second load on.
+                await LoadAsync(window);
+                times.Add(("with a full cache", await LoadAsync(window)));
+                times.Add(("from the list of workflows", await GoOnAsync(window)));
+            }
+
+            profile.Delete(recursive: true);
+        }
+
+        return times;
     }
 
     private static async Task<IBrowserContext> OpenAsync(IPlaywright playwright, string chromium, string profile, ServedProgram served)
