@@ -96,7 +96,7 @@ internal sealed class Compaction(ClusterScope scope, INode node, EtcdCluster clu
         if (isFull)
             await DisarmAsync(health);
         if (health.IsNearlyFull)
-            Warn(EtcdHealth.NearlyFullText(cluster.Id));
+            Warn(EtcdHealth.Naming(scope.Cluster, EtcdHealth.NearlyFullText(cluster.Id)));
         return Progress.Done;
     }
 

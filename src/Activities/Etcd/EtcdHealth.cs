@@ -23,7 +23,7 @@ internal static class EtcdObserver
     {
         var masters = await scope.MasterAddressesAsync();
         var health = await ObserveAsync(cluster, masters, name => scope.OpenAsync(name), held, except, scope.CancellationToken);
-        return health with { Summary = health.Summary.Replace(" NAME`", $" {scope.Cluster}`", StringComparison.Ordinal) };
+        return health with { Summary = EtcdHealth.Naming(scope.Cluster, health.Summary) };
     }
 
     public static async Task<EtcdHealth> ObserveAsync(EtcdCluster cluster, IReadOnlyList<KeyValuePair<string, string>> masters,
@@ -69,6 +69,9 @@ public sealed record EtcdHealth(bool HasQuorum, bool AllHealthy, string Summary,
     public bool Equals(EtcdHealth? other) => other is not null && Verdict == other.Verdict;
 
     public override int GetHashCode() => Verdict.GetHashCode();
+
+    /// <summary>Puts the cluster's name into the commands of a text about etcd.</summary>
+    internal static string Naming(string cluster, string text) => text.Replace(" NAME`", $" {cluster}`", StringComparison.Ordinal);
 
     public static string NearlyFullText(string cluster) =>
         $"{cluster}-etcd is nearly full and will refuse changes. Delete objects that nobody needs. "

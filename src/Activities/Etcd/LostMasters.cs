@@ -84,7 +84,7 @@ internal static class LostMasters
         if (health.HasQuorum && !health.Healthy.Contains(replaced) && others.All(health.Healthy.Contains))
             return Progress.Done;
 
-        var summary = health.Summary.Replace(" NAME`", $" {scope.Cluster}`", StringComparison.Ordinal);
+        var summary = EtcdHealth.Naming(scope.Cluster, health.Summary);
         return hasAddress ? null : Progress.NotYet($"{cluster.Id}-etcd: {summary}");
     }
 

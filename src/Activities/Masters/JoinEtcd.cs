@@ -55,7 +55,7 @@ public sealed class JoinEtcd : NodeActivity, IPreviewed, IOnlyChanges
             if (next is not EtcdJoin.Start start)
             {
                 var why = (next as EtcdJoin.Wait)?.Why ?? "a member is being changed";
-                return Progress.NotYet($"Master '{name}' joins {cluster.Id}-etcd: {why}");
+                return Progress.NotYet($"Master '{name}' joins {cluster.Id}-etcd: {EtcdHealth.Naming(scope.Cluster, why)}");
             }
 
             joined[cluster.Id] = start.InitialCluster;

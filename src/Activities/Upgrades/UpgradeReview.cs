@@ -181,12 +181,12 @@ public sealed class UpgradeReview(
                 if (!health.AllHealthy)
                 {
                     report.Obstacles.Add(
-                        $"{etcd.Id}-etcd is not healthy: {health.Summary}. "
+                        $"{etcd.Id}-etcd is not healthy: {EtcdHealth.Naming(plan.Name, health.Summary)}. "
                         + $"Run `masterplan bootstrap {plan.Name}` to start stopped members, or `master-replace` for a lost master.");
                 }
 
                 if (health.IsNearlyFull)
-                    report.Warnings.Add(EtcdHealth.NearlyFullText(etcd.Id));
+                    report.Warnings.Add(EtcdHealth.Naming(plan.Name, EtcdHealth.NearlyFullText(etcd.Id)));
             });
         }
     }

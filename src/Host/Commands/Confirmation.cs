@@ -48,9 +48,13 @@ internal sealed class Confirmation(HostClient host, ParseResult parsed, Operatio
         var spec = input.Text(BootstrapOperation.Spec);
         var request = new PlanRequest(spec, input.Flag(BootstrapOperation.AdoptDefaults), input.Flag(BootstrapOperation.StartEmpty));
         var asksForMore = spec.Length > 0 || request.AdoptDefaults || request.StartEmpty;
-        if (!MayAsk && !asksForMore)
+        if (parsed.GetValue(CommonOptions.Json) && !asksForMore)
             return null;
         var known = await FindClusterAsync(cancellationToken);
+        if (known is null && spec.Length == 0)
+            await Console.Error.WriteLineAsync(FirstSpec.AboutDefaults(Cluster));
+        if (!MayAsk && !asksForMore)
+            return null;
         var preview = known is not null && (asksForMore || !IsUnderWay(known)) ? await PreviewAsync(request, cancellationToken) : null;
         foreach (var warning in preview?.Warnings ?? [])
             await Console.Error.WriteLineAsync($"Warning: {warning}");

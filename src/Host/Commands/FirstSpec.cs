@@ -93,6 +93,12 @@ internal sealed record FirstSpec(string Name)
           volumes: [{namespace: '*'}]  # snapshots of all claims; they stay in the cluster's zone
         """;
 
+    /// <summary>Defaults never change, so a cluster without a spec lacks the better choices of this file.</summary>
+    public static string AboutDefaults(string cluster) => $"""
+        Without a spec, the cluster gets Kubernetes {new KubernetesSpec().Version} and NGINX, which has known advisories.
+        `masterplan init {cluster}` writes a spec with {SupportedVersions.NewestPatch} and Traefik.
+        """;
+
     /// <summary>Throws with every fault.</summary>
     public ClusterSpec Check()
     {

@@ -11,6 +11,7 @@ internal static class PageServices
         .AddSingleton<NamedRuns>()
         .AddSingleton<RunStarters>()
         .AddSingleton<RunsWithWork>()
+        .AddSingleton<UnfinishedWork>()
         .AddSingleton<RunVerdicts>()
         .AddSingleton<OwnWorkflows>()
         .AddSingleton<ClusterActions>()

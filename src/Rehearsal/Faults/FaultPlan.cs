@@ -17,13 +17,20 @@ public sealed class FaultPlan
 
     public bool IsOn(string name) => _names.Contains(name);
 
+    /// <summary>Also if the fault is aimed at this master's cluster, as in etcd-full@demo.</summary>
+    internal bool IsOnFor(string name, string master)
+    {
+        var end = master.LastIndexOf("-master-", StringComparison.Ordinal);
+        return IsOn(name) || (end > 0 && IsOn($"{name}@{master[..end]}"));
+    }
+
     internal bool SnapshotsHoldTheirVolume =>
         !IsOn(FaultNames.SnapshotsCascade) && !IsOn(FaultNames.SnapshotsSurvive);
 
     public void Switch(IEnumerable<string> faults, int seed)
     {
         HashSet<string> next = [.. faults];
-        var unknown = next.Except(FaultNames.All).Order().ToList();
+        var unknown = next.Except(FaultNames.All).Where(name => !IsAimed(name)).Order().ToList();
         if (unknown.Count > 0)
             throw new ArgumentException(
                 $"No fault is called '{string.Join("', '", unknown)}'. Known: {string.Join(", ", FaultNames.All)}.");
@@ -53,6 +60,8 @@ public sealed class FaultPlan
     /// <summary>A repeatable number in [0, 1).</summary>
     public double Roll(string name, string subject, int count) =>
         XxHash64.HashToUInt64(Encoding.UTF8.GetBytes($"{name}\n{subject}\n{count}"), Seed) / (ulong.MaxValue + 1.0);
+
+    private static bool IsAimed(string name) => name.Split('@') is [FaultNames.EtcdFull, [_, ..]];
 }
 
 /// <summary>docs/reference/faults.md describes each fault.</summary>

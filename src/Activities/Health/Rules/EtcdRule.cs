@@ -65,7 +65,7 @@ internal sealed class EtcdRule : IHealthRule
         if (etcd.HasAlarm)
             return space.Fails("etcd does not accept changes", summary) with { IsGrave = true, Remedies = [compact] };
 
-        var cause = EtcdHealth.NearlyFullText(id).Replace("NAME", cluster, StringComparison.Ordinal);
+        var cause = EtcdHealth.Naming(cluster, EtcdHealth.NearlyFullText(id));
         return space.Fails("etcd is nearly full", cause) with { Remedies = [compact] };
     }
 

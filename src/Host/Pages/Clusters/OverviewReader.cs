@@ -18,7 +18,7 @@ internal sealed record OverviewView(IReadOnlyList<OverviewRow> Clusters, IReadOn
 internal sealed record OverviewRow(ClusterStatus Cluster, NamedRun? Run);
 
 internal sealed class OverviewReader(ClusterWatch watch, IWorkflowInstances instances, ShippedWorkflows shipped, NamedRuns names,
-    ScheduleBoard schedules, RunsWithWork work, TimeProvider clock)
+    ScheduleBoard schedules, RunsWithWork work, UnfinishedWork unfinished, TimeProvider clock)
 {
     private const int RecentRuns = 6;
 
@@ -32,6 +32,9 @@ internal sealed class OverviewReader(ClusterWatch watch, IWorkflowInstances inst
         var findings = await SuspendedAsync(rows, cancellationToken);
         findings.AddRange(rows.SelectMany(row => HealthView.Findings(row.Cluster)));
         findings.AddRange(rows.Select(Stopped).OfType<Finding>());
+        var linked = findings.Select(finding => finding.Link).Where(link => link is not null).ToHashSet();
+        foreach (var row in rows)
+            findings.AddRange((await unfinished.FindAsync(row.Cluster, cancellationToken)).Where(one => !linked.Contains(one.Link)));
         var paused = (await schedules.ListAsync(cancellationToken)).Where(line => line is { ServesAll: true, IsPaused: true });
         findings.AddRange(paused.Select(Paused));
         var recent = await RecentAsync(cancellationToken);

@@ -17,7 +17,8 @@ public sealed class EtcdSpace(World world, EtcdCluster cluster)
     {
         get
         {
-            var isOn = world.Faults.IsOn(FaultNames.EtcdFull);
+            var master = cluster.Register.Members.Find(member => member.Name.Length > 0)?.Name ?? "";
+            var isOn = world.Faults.IsOnFor(FaultNames.EtcdFull, master);
             if (isOn && !cluster.Register.WasFilled && cluster.Keys.WithPrefix("/registry/").Count > 0)
                 cluster.Save(register => (register.History, register.HasAlarm, register.WasFilled) = (Quota, true, true));
             if (!isOn && cluster.Register.WasFilled)

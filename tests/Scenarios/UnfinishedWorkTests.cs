@@ -1,0 +1,32 @@
+using Masterplan.Rehearsals.Harness;
+
+namespace Masterplan.Scenarios;
+
+[Trait("Length", "long")]
+public sealed class UnfinishedWorkTests
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData("upgrade demo --to v1.36.6", "demo-worker-2")]
+    [InlineData("worker-add demo --workers 3", "Issue its certificates")]
+    public async Task Overview_shows_a_cancelled_operation_until_it_is_repeated(string command, string step)
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(workers: 2);
+        using var running = stage.Start(command.Split(' '));
+        var halfway = await running.NextAsync(line => line.Text.Contains(step));
+        await stage.RunAsync("runs", "cancel", halfway["run"]);
+        (await running.EndAsync()).ShouldExitWith(14);
+        (await stage.RunAsync("backup", "demo")).ShouldSucceed();
+        var remote = await stage.ServeAsync(Token);
+        remote.Host.Use(remote.Key!);
+
+        await stage.UntilAsync(IsShownAsync);
+
+        (await remote.RunAsync(command.Split(' '))).ShouldSucceed();
+        await stage.UntilAsync(async () => !await IsShownAsync());
+
+        async Task<bool> IsShownAsync() => (await remote.Host.Http.GetStringAsync("", Token)).Contains("stopped halfway");
+    }
+}
