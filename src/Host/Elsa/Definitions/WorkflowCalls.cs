@@ -19,8 +19,14 @@ internal sealed class WorkflowCalls(IEnumerable<JsonObject> documents)
     {
         foreach (var call in CallsOf(_byId.GetValueOrDefault(id)))
         {
-            if (!_byId.ContainsKey(call.Target) && !call.IsEmbedded)
+            if (!_byId.TryGetValue(call.Target, out var target) && !call.IsEmbedded)
                 yield return $"The step '{call.Step}' starts '{call.Target}', which is not published.";
+
+            if (target is not null && $"{call.Node["type"]}" == OperationChecks.StepType)
+            {
+                foreach (var reason in OperationChecks.Of(call.Node, target))
+                    yield return $"The step '{call.Step}' cannot start '{call.Target}'. {reason}";
+            }
 
             // The schedule of an operation starts the same workflow once for each cluster.
             var servesAll = call.Target == id && Operation.Find(id) is not null;
@@ -37,11 +43,11 @@ internal sealed class WorkflowCalls(IEnumerable<JsonObject> documents)
 
     private static IEnumerable<Call> CallsOf(JsonObject? document) =>
         from step in DefinitionNodes.All(document?["root"])
-        let input = $"{step["type"]}" == "Masterplan.RunOperation" ? "operation" : "workflowDefinitionId"
+        let input = $"{step["type"]}" == OperationChecks.StepType ? "operation" : "workflowDefinitionId"
         let embedded = References.Text(step[input])
         let target = embedded ?? DefinitionNodes.Literal(step[input])
         where target is { Length: > 0 }
-        select new Call(DefinitionNodes.NameOf(step), target, IsEmbedded: embedded is not null);
+        select new Call(step, target, IsEmbedded: embedded is not null);
 
     private List<string>? FindWay(string from, string to, HashSet<string> seen)
     {
@@ -56,5 +62,8 @@ internal sealed class WorkflowCalls(IEnumerable<JsonObject> documents)
         return rest is null ? null : [from, .. rest];
     }
 
-    private sealed record Call(string Step, string Target, bool IsEmbedded);
+    private sealed record Call(JsonObject Node, string Target, bool IsEmbedded)
+    {
+        public string Step => DefinitionNodes.NameOf(Node);
+    }
 }
