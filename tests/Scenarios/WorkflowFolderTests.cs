@@ -36,6 +36,23 @@ public sealed class WorkflowFolderTests
         ChangeOf(await remote.RunAsync("workflows", "export", folder)).ShouldBe("unchanged");
     }
 
+    [Fact]
+    public async Task Exports_are_named_after_their_workflows_and_an_earlier_file_keeps_its_name()
+    {
+        await using var stage = new Stage();
+        var folder = Directory.CreateDirectory(stage.Data + "-git");
+        string[] ids = ["5fee1fdf757c24f1", "6fee1fdf757c24f1", "7fee1fdf757c24f1"];
+        foreach (var id in ids)
+            await File.WriteAllTextAsync($"{folder}/{id}.json", Definition.Replace("../hello", id), Token);
+        (await stage.RunAsync("workflows", "apply", folder.FullName)).ShouldSucceed();
+        Array.ForEach(ids[1..], id => File.Delete($"{folder}/{id}.json"));
+
+        (await stage.RunAsync("workflows", "export", folder.FullName)).ShouldSucceed();
+        (await stage.RunAsync("workflows", "export", folder.FullName)).ShouldSucceed();
+
+        folder.GetFiles().Select(file => file.Name).ShouldBe([$"{ids[0]}.json", "hello.json", "hello-2.json"], ignoreOrder: true);
+    }
+
     private static string ChangeOf(Ended command) =>
         command.ShouldSucceed().Lines.ShouldHaveSingleItem()["change"];
 }

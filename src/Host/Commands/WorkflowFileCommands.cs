@@ -1,4 +1,5 @@
 using Masterplan.Activities.Steps;
+using Masterplan.Host.Elsa.Definitions;
 using Masterplan.Host.Elsa.Definitions.Files;
 using Masterplan.Host.Setup;
 
@@ -45,17 +46,17 @@ internal static class WorkflowFileCommands
 
         var workflows = await host.PostAsync<List<ExportedWorkflow>>("api/workflows/export", new { }, token);
         var lines = new List<WorkflowFileLine>();
-        foreach (var (id, json, isShipped, hasDraft) in workflows)
+        var names = new FileNames(existing.Values.Select(file => file.Name));
+        foreach (var (id, json, isShipped, hasDraft, title) in workflows)
         {
+            var stem = ReadableName.Of(id, title);
             if (hasDraft)
-                Warn($"The draft of '{id}' is not exported. Publish it first.");
+                Warn($"The draft of '{stem}' is not exported. Publish it first.");
             var old = existing.GetValueOrDefault(id);
             if (json is null || (isShipped && old is null && !parsed.GetValue(All)))
                 continue;
 
-            var name = old?.Name ?? WorkflowFolder.NameOf(id);
-            if (old is null && existing.Values.Any(file => file.Name == name))
-                throw new ConfigurationException(Subject, name, $"Rename it: it does not define '{id}'.");
+            var name = old?.Name ?? names.Take(stem);
             var differs = old?.Json.Replace("\r\n", "\n") != json;
             lines.Add(new(id, name, WorkflowFileLine.ChangeOf(old is null, differs), []));
         }

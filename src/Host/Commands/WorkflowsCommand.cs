@@ -86,10 +86,7 @@ internal static class WorkflowsCommand
         if (difference.Parts.Count == 0)
             Console.WriteLine(WorkflowDifference.NoParts);
         else
-        {
-            WriteSide('-', $"your version {difference.YourVersion}");
-            WriteSide('+', "the shipped version");
-        }
+            Console.WriteLine($"Your version {difference.YourVersion} and the shipped one: - is before a change, and + is after it.");
 
         foreach (var part in difference.Parts)
             Write(part);
@@ -102,13 +99,15 @@ internal static class WorkflowsCommand
     private static void Write(PartDifference part)
     {
         Console.WriteLine();
-        Console.WriteLine($"{Printable.Line(part.Part)}, {part.Remark}");
+        var legend = part.ChangedBy is null or "both" ? " (- shipped, + yours)" : "";
+        Console.WriteLine($"{Printable.Line(part.Title)}, {part.Remark}{legend}");
         foreach (var (setting, yours, shipped) in part.Settings)
         {
-            if (yours is not null)
-                WriteSide('-', $"{setting}: {yours}");
-            if (shipped is not null)
-                WriteSide('+', $"{setting}: {shipped}");
+            var (before, after) = part.IsOfRelease ? (yours, shipped) : (shipped, yours);
+            if (before is not null)
+                WriteSide('-', $"{setting}: {before}");
+            if (after is not null)
+                WriteSide('+', $"{setting}: {after}");
         }
     }
 

@@ -58,7 +58,7 @@ public sealed partial class ActivityExecutionContext
 
     internal string NodeId => ActivityNode.NodeId;
 
-    internal string DisplayName => Activity.Metadata.GetValueOrDefault("displayText") as string ?? ActivityDescriptor.DisplayName;
+    internal string DisplayName => ActivityNode.ShownName;
 
     internal ContextState State { get; }
 

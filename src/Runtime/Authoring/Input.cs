@@ -40,7 +40,7 @@ public static class InputExtensions
     {
         var value = input is null ? default : context.Get(input);
         return value ?? throw new InvalidOperationException(
-            $"Activity '{context.Activity.Id}' ({context.Activity.Type}) needs the "
+            $"Activity '{context.DisplayName}' ({context.Activity.Type}) needs the "
                 + $"input '{inputName}', but it has no value. Set it in the definition.");
     }
 }

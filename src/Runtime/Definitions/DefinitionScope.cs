@@ -103,7 +103,10 @@ public sealed record ConsumerUpdate(string DefinitionId, IReadOnlyList<Definitio
 /// <summary>The path is one such as <c>root.activities[2].text.expression.type</c>.</summary>
 public sealed record DefinitionFault(string Path, string Message)
 {
-    public override string ToString() => $"{Path}: {Message}";
+    /// <summary>Set by publishing, if the path leads into a step.</summary>
+    public FaultyStep? Step { get; init; }
+
+    public override string ToString() => Step is null ? $"{Path}: {Message}" : $"step '{Step.Name}' at {Path}: {Message}";
 }
 
 internal sealed record Reference(string? Id, string? Name);

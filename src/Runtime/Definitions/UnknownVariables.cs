@@ -101,7 +101,7 @@ internal sealed class UnknownVariables
             return;
 
         var step = Around(expression).FirstOrDefault(one => one["id"] is not null);
-        var title = (step?["metadata"] as JsonObject)?["displayText"] ?? step?["name"] ?? step?["id"];
+        var title = step is null ? "" : StepNames.Of(step);
         var remedy = similar is null ? "Declare it, or correct its name." : $"Did you mean '{similar}'?";
         var message = $"The step '{title}' uses the variable '{name}', which is not declared in its scope. {remedy}";
         if (access == VariableAccess.Read && similar is not null && !_created.Contains(null))

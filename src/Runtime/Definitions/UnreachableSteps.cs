@@ -26,9 +26,7 @@ public static class UnreachableSteps
             if (reached.Add(id))
                 foreach (var next in lines[id])
                     pending.Enqueue(next);
-        return activities.Where(activity => !reached.Contains(Id(activity))).Select(
-            activity => References.Text((activity["metadata"] as JsonObject)?["displayText"])
-                ?? References.Text(activity["name"]) ?? Id(activity));
+        return activities.Where(activity => !reached.Contains(Id(activity))).Select(activity => StepNames.Of(activity));
     }
 
     /// <summary>

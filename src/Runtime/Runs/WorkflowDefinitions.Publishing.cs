@@ -66,7 +66,7 @@ internal sealed partial class WorkflowDefinitions
             }
             catch (DefinitionException refusal)
             {
-                publication.Faults.AddRange(refusal.Faults);
+                publication.Faults.AddRange(Located(refusal.Faults, publication.Document));
             }
         }
 
@@ -75,8 +75,11 @@ internal sealed partial class WorkflowDefinitions
         var replaced = publications.ConvertAll(one => one.Row.DefinitionId);
         var paths = await store.WriteAsync(session => new HttpPaths(session, replaced));
         foreach (var publication in publications)
-            publication.Faults.AddRange(paths.Take(publication.Row, publication.Triggers));
+            publication.Faults.AddRange(Located(paths.Take(publication.Row, publication.Triggers), publication.Document));
     }
+
+    private List<DefinitionFault> Located(IEnumerable<DefinitionFault> faults, JsonObject document) =>
+        StepNames.Locate(faults, document, reader.Registry);
 
     private sealed class Publication(List<DefinitionRow> versions, DefinitionRow draft)
     {

@@ -159,10 +159,10 @@ internal sealed partial class WorkflowDefinitions(
         ? id
         : throw new DefinitionException("?", [new DefinitionFault("definitionId", "The definition has no definitionId.")]);
 
-    private IReadOnlyList<DefinitionFault> PublishingFaults(JsonObject document)
+    private List<DefinitionFault> PublishingFaults(JsonObject document)
     {
         var (graph, faults) = reader.TryRead(document);
-        return graph is null ? faults : PublishingChecks.Faults(document, graph, options);
+        return Located(graph is null ? faults : PublishingChecks.Faults(document, graph, options), document);
     }
 
     private WorkflowGraph ReadForPublishing(JsonObject document, DefinitionReader? staged = null)

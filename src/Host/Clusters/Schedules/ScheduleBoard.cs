@@ -13,6 +13,7 @@ namespace Masterplan.Host.Clusters.Schedules;
 /// <summary>Lists and steers the schedules of published workflows, and the triggers of specs.</summary>
 internal sealed class ScheduleBoard(
     IScheduleControl control,
+    IWorkflowDefinitions definitions,
     SpecTriggers triggers,
     IWorkflowInstances instances,
     IWorkflowRuntime runtime,
@@ -20,7 +21,7 @@ internal sealed class ScheduleBoard(
 {
     public async Task<IReadOnlyList<ScheduleLine>> ListAsync(CancellationToken cancellationToken)
     {
-        var schedules = await control.ListAsync(cancellationToken);
+        var schedules = await WithStepNamesAsync(cancellationToken);
         var ofSpecs = await triggers.ListAsync(cancellationToken);
         var ids = schedules
             .Select(schedule => schedule.LastRun)
@@ -138,7 +139,7 @@ internal sealed class ScheduleBoard(
     private static string FullId(WorkflowSchedule schedule) => $"{schedule.DefinitionId}:{schedule.ActivityId}";
 
     private static string?[] NamesOf(WorkflowSchedule schedule) =>
-        [schedule.WorkflowName, $"{schedule.WorkflowName}: {schedule.ActivityId}"];
+        [schedule.WorkflowName, $"{schedule.WorkflowName}: {schedule.ActivityId}", $"{schedule.WorkflowName}: {schedule.StepName}"];
 
     private static string Title(string id, WorkflowSchedule schedule) =>
         string.IsNullOrEmpty(schedule.WorkflowName) ? $"'{id}'" : $"'{schedule.WorkflowName}' ({id})";
@@ -148,6 +149,7 @@ internal sealed class ScheduleBoard(
         Id = id,
         Definition = schedule.DefinitionId,
         Name = string.IsNullOrEmpty(schedule.WorkflowName) ? schedule.DefinitionId : schedule.WorkflowName,
+        Step = schedule.StepName,
         Rule = schedule.Rule,
         ServesAll = RunLine.ServesAll(schedule.DefinitionId),
         Last = schedule.LastRun is null ? null : runs.GetValueOrDefault(schedule.LastRun),
@@ -175,13 +177,30 @@ internal sealed class ScheduleBoard(
         };
     }
 
+    private async Task<List<WorkflowSchedule>> WithStepNamesAsync(CancellationToken cancellationToken)
+    {
+        var all = await control.ListAsync(cancellationToken);
+        var byVersion = all.ToLookup(schedule => schedule.VersionId);
+        var named = new List<WorkflowSchedule>();
+        foreach (var schedule in all)
+        {
+            var isAlone = byVersion[schedule.VersionId].Count() == 1;
+            var workflow = isAlone ? null : await definitions.FindByVersionIdAsync(schedule.VersionId, cancellationToken);
+            var steps = workflow?.Document["root"]?["activities"] as JsonArray ?? [];
+            var step = steps.OfType<JsonObject>().FirstOrDefault(one => $"{one["id"]}" == schedule.ActivityId);
+            named.Add(step is null ? schedule : schedule with { StepName = StepNames.Of(step) });
+        }
+
+        return named;
+    }
+
     private async Task<ClusterTrigger?> FindTriggerAsync(string id, CancellationToken cancellationToken) =>
         (await triggers.ListAsync(cancellationToken)).Find(trigger => trigger.Id == id);
 
     /// <summary>Takes an id, a title, or the name of a workflow that has one schedule.</summary>
     private async Task<(string Id, WorkflowSchedule Schedule)> FindAsync(string name, CancellationToken cancellationToken)
     {
-        var all = Named(await control.ListAsync(cancellationToken)).ToList();
+        var all = Named(await WithStepNamesAsync(cancellationToken)).ToList();
         var found = all.FindAll(one => name == one.Schedule.DefinitionId || name == FullId(one.Schedule));
         if (found.Count == 0)
             found = all.FindAll(one => NamesOf(one.Schedule).Contains(name, StringComparer.OrdinalIgnoreCase));
@@ -208,13 +227,16 @@ internal sealed record ScheduleLine
     /// <summary>A cron expression with its time zone, an interval or a time.</summary>
     public required string Rule { get; init; }
 
-    /// <summary>The workflow's name, and the trigger's id if the workflow has several schedules.</summary>
+    /// <summary>The trigger's name, if the workflow has several schedules.</summary>
+    public string? Step { get; init; }
+
+    /// <summary>The workflow's name, and the trigger's if the workflow has several schedules.</summary>
     [JsonIgnore]
     public string Title => this switch
     {
         { Cluster: not null } => Id,
         _ when Id == Definition => Name,
-        _ => $"{Name}: {Id[(Definition.Length + 1)..]}",
+        _ => $"{Name}: {Step ?? Id[(Definition.Length + 1)..]}",
     };
 
     /// <summary>The cluster whose spec has it as a trigger. Its id is then NAME@CLUSTER.</summary>

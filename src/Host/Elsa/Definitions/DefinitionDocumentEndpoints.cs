@@ -33,7 +33,7 @@ internal static class DefinitionDocumentEndpoints
         var asked = HttpMethods.IsPost(request.Method) ? (await Body.ReadAsync<ExportRequest>(request)).VersionOptions
             : request.Text(Versions.Member);
         return await definitions.FindAsync(definitionId, Versions.Of(asked, VersionOptions.Latest), cancellationToken) is { } found
-            ? Results.File(FileOf(found), "application/octet-stream", NameOf(found))
+            ? Results.File(FileOf(found), "application/octet-stream", $"{StemOf(found)}.json")
             : Results.NotFound();
     }
 
@@ -41,7 +41,8 @@ internal static class DefinitionDocumentEndpoints
     {
         var asked = await Body.ReadAsync<ExportRequest>(request);
         var found = await catalog.LoadAsync(asked.Ids ?? [], cancellationToken);
-        return ElsaJson.Zip([.. found.Select(definition => (NameOf(definition), FileOf(definition)))], "workflow-definitions.zip");
+        var names = new FileNames([]);
+        return ElsaJson.Zip([.. found.Select(one => (names.Take(StemOf(one)), FileOf(one)))], "workflow-definitions.zip");
     }
 
     private static byte[] FileOf(WorkflowDefinition definition)
@@ -52,7 +53,8 @@ internal static class DefinitionDocumentEndpoints
         return Encoding.UTF8.GetBytes(document.ToJsonString(RuntimeJson.Indented));
     }
 
-    private static string NameOf(WorkflowDefinition definition) => $"{definition.DefinitionId}-{definition.Version}.json";
+    private static string StemOf(WorkflowDefinition definition) =>
+        $"{ReadableName.Of(definition.DefinitionId, definition.Name)}-{definition.Version}";
 
     private sealed record ExportRequest(string? VersionOptions, IReadOnlyList<string>? Ids);
 }

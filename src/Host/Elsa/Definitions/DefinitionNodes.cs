@@ -24,8 +24,7 @@ internal static class DefinitionNodes
     }
 
     /// <summary>As the designer shows it.</summary>
-    public static string NameOf(JsonObject activity) =>
-        References.Text((activity["metadata"] as JsonObject)?["displayText"]) ?? $"{activity["id"]}";
+    public static string NameOf(JsonObject activity) => StepNames.Of(activity);
 
     public static bool IsTrigger(JsonObject activity) => TriggerFlag.IsSet(activity);
 

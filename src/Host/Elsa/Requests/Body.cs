@@ -119,7 +119,7 @@ internal class RefusalFilter : IEndpointFilter
         return exception switch
         {
             RequestRefusedException refused => Refusal(StatusCodes.Status400BadRequest, refused.Errors),
-            DefinitionException refused => Refusal(refused.Faults.Select(fault => (fault.Path, $"{fault.Path}: {fault.Message}"))),
+            DefinitionException refused => Refusal(refused.Faults.Select(fault => (fault.Path, fault.ToString())), refused.Faults),
             ConfigurationException refused => Refusal(refused.Faults.Select(fault => (fault.Path, fault.ToString()))),
             DefinitionNotFoundException or RunNotFoundException => Results.NotFound(),
             AlreadyRunningException other => Refusal(StatusCodes.Status409Conflict, other.Message, RunLinks.Of(other.RunningInstanceId)),
@@ -135,15 +135,17 @@ internal class RefusalFilter : IEndpointFilter
         };
     }
 
-    private static IResult Refusal(IEnumerable<(string Path, string Message)> faults) => Refusal(
+    private static IResult Refusal(IEnumerable<(string Path, string Message)> faults, object? details = null) => Refusal(
         StatusCodes.Status400BadRequest,
         faults.GroupBy(fault => fault.Path.Length == 0 ? RequestRefusedException.General : fault.Path, fault => fault.Message)
-            .ToDictionary(group => group.Key, group => (IReadOnlyList<string>)[.. group]));
+            .ToDictionary(group => group.Key, group => (IReadOnlyList<string>)[.. group]),
+        faults: details);
 
     private static IResult Refusal(int status, string message, object? links = null) =>
         Refusal(status, new Dictionary<string, IReadOnlyList<string>> { [RequestRefusedException.General] = [message] }, links);
 
-    private static IResult Refusal(int status, IReadOnlyDictionary<string, IReadOnlyList<string>> errors, object? links = null) =>
-        Results.Json(new { StatusCode = status, Message = "One or more errors occurred!", Errors = errors, Links = links },
+    private static IResult Refusal(
+        int status, IReadOnlyDictionary<string, IReadOnlyList<string>> errors, object? links = null, object? faults = null) =>
+        Results.Json(new { StatusCode = status, Message = "One or more errors occurred!", Errors = errors, Links = links, Faults = faults },
             ElsaJson.Options, "application/problem+json", status);
 }

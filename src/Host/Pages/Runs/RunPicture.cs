@@ -187,11 +187,7 @@ internal sealed class RunPicture(RunTree tree, IWorkflowDefinitions definitions,
 
     private bool HasFailed(JsonObject activity, Place place) => ExecutionsOf(activity, place).Exists(one => StatusOf(one) == Failed);
 
-    private string NameOf(JsonObject activity)
-    {
-        var type = StepGraph.TypeOf(activity);
-        return StepGraph.DisplayText(activity) ?? activities.Find(type)?.DisplayName ?? type;
-    }
+    private string NameOf(JsonObject activity) => StepNames.Of(activity, activities);
 
     /// <summary>The rail shows what these activities do.</summary>
     private static bool IsRouting(JsonObject activity, bool isFirst) => StepGraph.TypeOf(activity) switch

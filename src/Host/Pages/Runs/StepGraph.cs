@@ -42,8 +42,6 @@ internal sealed record StepGraph(IReadOnlyList<JsonObject> Steps, IReadOnlyList<
         return Text(Member(expression, "type")) == "Literal" ? Text(Member(expression, "value")) : null;
     }
 
-    public static string? DisplayText(JsonObject activity) => Text(Member(activity["metadata"], "displayText"));
-
     /// <summary>The reverse of the order in which a depth-first search leaves the activities.</summary>
     private static List<string> Order(List<string> ids, ILookup<string, string> successors, HashSet<string> targets)
     {

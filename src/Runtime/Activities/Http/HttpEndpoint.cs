@@ -152,7 +152,7 @@ public sealed class HttpEndpoint : Activity<object?>, ITrigger, IOffersOutcomes
     {
         var request = HttpRequestData.Of(context)
             ?? throw new FaultException(
-                "NoRequest", "HTTP", "Resume", $"'{context.Activity.Id}' waits for a request, but was resumed in another way.");
+                "NoRequest", "HTTP", "Resume", $"'{context.DisplayName}' waits for a request, but was resumed in another way.");
         context.WorkflowExecutionContext.SetProperty(HttpRequestData.PropertyKey, request.Id);
         var broken = HttpLimits.Broken(this, context, request);
         if (broken is not null && !Exposed.Contains(broken))

@@ -13,7 +13,9 @@ internal sealed partial record DrawnStep(JsonObject Node)
 
     public string Type => $"{Node["type"]}";
 
-    public string Name => Text(Member(Node["metadata"], "displayText")) ?? Text(Node["name"]) ?? Id;
+    public string Name => GivenName ?? Id;
+
+    public string? GivenName => Text(Member(Node["metadata"], "displayText")) ?? Text(Node["name"]);
 
     /// <summary>The connections that leave the step. In a sequence, <c>Done</c> leads to the next step.</summary>
     public IEnumerable<(string Port, DrawnStep Target)> Next => Container switch
@@ -56,7 +58,7 @@ internal sealed partial record DrawnStep(JsonObject Node)
     private IEnumerable<DrawnStep> Children =>
         Parts.Where(part => IsStep(part.Value)).Select(part => new DrawnStep(part.Value));
 
-    private IEnumerable<DrawnStep> Tree => Children.SelectMany(child => child.Tree).Prepend(this);
+    public IEnumerable<DrawnStep> Tree => Children.SelectMany(child => child.Tree).Prepend(this);
 
     private IEnumerable<(string Name, JsonObject Value)> Parts =>
         from member in Node

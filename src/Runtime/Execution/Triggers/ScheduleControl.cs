@@ -18,6 +18,8 @@ public sealed record WorkflowSchedule(string DefinitionId, string VersionId, str
 {
     public string? WorkflowName { get; init; }
 
+    public string? StepName { get; init; }
+
     /// <summary>Null if it will not be due again.</summary>
     public DateTimeOffset? DueAt { get; init; }
 

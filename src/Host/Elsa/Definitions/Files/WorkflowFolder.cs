@@ -70,13 +70,6 @@ internal static class WorkflowFolder
         return known;
     }
 
-    /// <summary>No id leads out of the folder, or to a hidden file.</summary>
-    public static string NameOf(string id)
-    {
-        var name = Uri.EscapeDataString(id) + ".json";
-        return name.StartsWith('.') ? "%2E" + name[1..] : name;
-    }
-
     private static string WorkflowBeside(string results) => Path.ChangeExtension(Path.ChangeExtension(results, null), "json");
 
     /// <summary>The id of a workflow may end with ".results" too.</summary>
@@ -130,13 +123,5 @@ internal sealed record ParsedFile(string Name, string Id, JsonObject Document)
 
     public IEnumerable<JsonObject> Steps => DefinitionNodes.All(Document["root"]);
 
-    /// <summary>Adds the names of the file and of the innermost step at the fault's path.</summary>
-    public ConfigurationFault Locate(DefinitionFault fault)
-    {
-        var path = $"$.{fault.Path}.";
-        var step = Steps.LastOrDefault(one => path.StartsWith($"{one.GetPath()}.", StringComparison.Ordinal));
-        if (step is null || step.Parent == Document)
-            return new(Name, $"{fault}");
-        return new(Name, $"step '{DefinitionNodes.NameOf(step)}' at {fault}");
-    }
+    public ConfigurationFault Locate(DefinitionFault fault) => new(Name, $"{fault}");
 }

@@ -22,7 +22,7 @@ internal sealed class WorkflowSync(
         {
             var text = published.GetValueOrDefault(latest.DefinitionId);
             var isShipped = text is not null && text == ShippedText(latest.DefinitionId);
-            exported.Add(new(latest.DefinitionId, text, isShipped, HasDraft: !latest.IsPublished));
+            exported.Add(new(latest.DefinitionId, text, isShipped, HasDraft: !latest.IsPublished, latest.Name));
         }
 
         if (isAdmin)
@@ -181,7 +181,8 @@ internal sealed record ExportedWorkflow(
     string Workflow,
     [property: Description("The file's text; unset if no version is published.")] string? Json,
     [property: Description("Whether it equals the version that comes with the program.")] bool IsShipped,
-    bool HasDraft);
+    bool HasDraft,
+    string? Name = null);
 
 internal sealed record WorkflowFileLine(
     string Workflow,

@@ -32,6 +32,12 @@ internal sealed record PartDifference(
     [property: Description("'you', 'the release' or 'both'; unset if the common version was deleted.")] string? ChangedBy,
     IReadOnlyList<SettingDifference> Settings)
 {
+    [Description("The part, with a step's name instead of its id.")]
+    public string Title { get; init; } = Part;
+
+    [JsonIgnore]
+    public bool IsOfRelease => ChangedBy == "the release";
+
     [JsonIgnore]
     public string Remark => (OnlyIn, ChangedBy) switch
     {
@@ -56,8 +62,9 @@ internal sealed record WorkflowDifference(WorkflowLine Workflow, int? YourVersio
         var line = WorkflowLine.Of(comparison);
         if (comparison.Yours is null)
             return new(line, null, []);
+        var names = new OutlineNames(registry, References.Parse(comparison.Yours.Json) ?? [], comparison.Shipped.Document);
         var yours = Outline(comparison.Yours);
-        var shipped = new WorkflowOutline(comparison.Shipped.Document, registry).Parts;
+        var shipped = new WorkflowOutline(comparison.Shipped.Document, registry, names).Parts;
         var basis = comparison.Basis is null ? null : Outline(comparison.Basis);
         var parts =
             from key in shipped.Keys.Union(yours.Keys)
@@ -65,11 +72,11 @@ internal sealed record WorkflowDifference(WorkflowLine Workflow, int? YourVersio
             let theirs = shipped.GetValueOrDefault(key)
             where !AreSame(mine, theirs)
             let changedBy = basis is null ? null : ChangedBy(mine, theirs, basis.GetValueOrDefault(key))
-            select new PartDifference((theirs ?? mine)!.Title, OnlyIn(mine, theirs), changedBy, Compare(mine, theirs));
+            select new PartDifference(key, OnlyIn(mine, theirs), changedBy, Compare(mine, theirs)) { Title = (theirs ?? mine)!.Title };
         return new(line, comparison.Yours.Version, [.. parts]);
 
         OrderedDictionary<string, OutlinePart> Outline(StoredVersion version) =>
-            new WorkflowOutline(References.Parse(version.Json) ?? [], registry).Parts;
+            new WorkflowOutline(References.Parse(version.Json) ?? [], registry, names).Parts;
     }
 
     private static string? OnlyIn(OutlinePart? yours, OutlinePart? shipped) => (yours, shipped) switch

@@ -15,11 +15,12 @@ internal sealed class WorkflowOutline
     private static readonly string[] NoSettings = ["id", "nodeId", "name", "version", "metadata", "connections", "variables"];
     private static readonly string[] NoProperties = ["source", "notFoundConnections"];
     private readonly IActivityRegistry _registry;
+    private readonly OutlineNames _names;
 
-    public WorkflowOutline(JsonObject document, IActivityRegistry registry)
+    public WorkflowOutline(JsonObject document, IActivityRegistry registry, OutlineNames names)
     {
-        _registry = registry;
-        var workflow = Add("workflow", "Workflow");
+        (_registry, _names) = (registry, names);
+        var workflow = Add("Workflow");
         foreach (var member in Described)
             Set(workflow, member, Text(document[member]));
         SetAll(workflow, document["options"]);
@@ -34,13 +35,13 @@ internal sealed class WorkflowOutline
     /// <summary>By a key that stays the same when a step is renamed.</summary>
     public OrderedDictionary<string, OutlinePart> Parts { get; } = [];
 
-    private OutlinePart Add(string key, string title) => Parts[key] = new(title, []);
+    private OutlinePart Add(string key, string? title = null) => Parts[key] = new(title ?? key, []);
 
     private void AddDeclared(string kind, JsonNode? list)
     {
         foreach (var item in (list as JsonArray ?? []).OfType<JsonObject>())
         {
-            var part = Add($"{kind} {item["name"]}", $"{kind} '{item["name"]}'");
+            var part = Add($"{kind} '{item["name"]}'");
             foreach (var member in Declared)
                 Set(part, member, Text(item[member]));
         }
@@ -48,13 +49,12 @@ internal sealed class WorkflowOutline
 
     private void AddStep(JsonObject step, JsonArray? connections)
     {
-        var label = References.Text((step["metadata"] as JsonObject)?["displayText"]);
-        var part = Add($"step {step["id"]}", $"Step '{step["id"]}'");
+        var part = Add($"Step '{step["id"]}'", $"Step '{_names.OfStep(step)}'");
         var defaults = new JsonObject { ["type"] = step["type"]?.DeepClone() };
         InputDefaults.Fill(defaults, _registry);
         defaults.Remove("type");
         Set(part, "type", Text(step["type"]));
-        Set(part, "label", label ?? "");
+        Set(part, "label", step["connections"] is JsonArray ? "" : StepNames.Of(step, _registry));
         var isChart = step["connections"] is JsonArray;
         foreach (var (name, value) in step.Where(member => !NoSettings.Contains(member.Key)))
         {
@@ -71,23 +71,25 @@ internal sealed class WorkflowOutline
     }
 
     /// <summary>The first release wrote into every step what is now the default.</summary>
-    private static bool IsOwnCluster(string name, JsonNode? value) => name == "cluster" && Setting(value) == "input Cluster";
+    private bool IsOwnCluster(string name, JsonNode? value) => name == "cluster" && Setting(value) == "input Cluster";
 
-    private static string Next(string step, JsonArray? connections)
+    private string Next(string step, JsonArray? connections)
     {
         var targets =
             from connection in (connections ?? []).OfType<JsonObject>()
             where End(connection["source"]) == step
             let port = References.Text((connection["source"] as JsonObject)?["port"] ?? connection["sourcePort"]) ?? "Done"
-            select port == "Done" ? End(connection["target"]) : $"{End(connection["target"])} (on {port})";
+            let target = _names.OfStep(End(connection["target"]))
+            select port == "Done" ? target : $"{target} (on {port})";
         return string.Join(", ", targets.Order(StringComparer.Ordinal));
     }
 
     private static string End(JsonNode? end) => $"{(end as JsonObject)?["activity"] ?? end}";
 
-    private static string Setting(JsonNode? value) => value switch
+    private string Setting(JsonNode? value) => value switch
     {
-        JsonObject child when DefinitionNodes.IsActivity(child) => $"step {child["id"]}",
+        JsonObject child when DefinitionNodes.IsActivity(child) => $"step {_names.OfStep(child)}",
+        JsonObject variable when variable.ContainsKey("typeName") && variable["name"] is { } name => $"{name}",
         JsonObject input when input.ContainsKey("expression") => Expression(input["expression"] as JsonObject),
         JsonObject output when output.ContainsKey("memoryReference") => Output(output["memoryReference"] as JsonObject),
         JsonObject members => string.Join(", ", members
@@ -97,9 +99,9 @@ internal sealed class WorkflowOutline
         _ => value?.ToString() ?? "",
     };
 
-    private static string Output(JsonObject? reference) => reference?["id"] is { } id ? $"to {id}" : "";
+    private string Output(JsonObject? reference) => reference?["id"] is { } id ? $"to {_names.OfVariable(id.ToString())}" : "";
 
-    private static string Expression(JsonObject? expression)
+    private string Expression(JsonObject? expression)
     {
         var (type, value) = ($"{expression?["type"]}", expression?["value"]);
         if (value is null || References.Text(value) is "")
@@ -114,9 +116,9 @@ internal sealed class WorkflowOutline
         };
     }
 
-    private static string Text(JsonNode? value) => value?.GetValueKind() == JsonValueKind.False ? "" : Setting(value);
+    private string Text(JsonNode? value) => value?.GetValueKind() == JsonValueKind.False ? "" : Setting(value);
 
-    private static void SetAll(OutlinePart part, JsonNode? members)
+    private void SetAll(OutlinePart part, JsonNode? members)
     {
         foreach (var (name, value) in (members as JsonObject ?? []).Where(member => !NoProperties.Contains(member.Key)))
             Set(part, name, Text(value));

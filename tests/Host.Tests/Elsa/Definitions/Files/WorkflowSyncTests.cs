@@ -49,7 +49,7 @@ public sealed class WorkflowSyncTests(SharedServer shared) : IClassFixture<Share
         var faults = await RefusalAsync(Hook("good", "same"), bad, Hook("rival", "same"));
 
         faults.ShouldContain("bad.json: step 'say' at root.activities[0].type: The activity type");
-        faults.ShouldContain("rival.json: step 'in' at root.activities[0].path");
+        faults.ShouldContain("rival.json: step 'HTTP Endpoint' at root.activities[0].path");
         (await Definitions.VersionsAsync("good", Token)).ShouldBeEmpty();
     }
 
