@@ -11,6 +11,8 @@ internal sealed class Designer(Window window)
 {
     public const string Root = ".mud-breadcrumbs a:has-text('Root')";
 
+    public const string Pane = ".rz-splitter-vertical > .rz-splitter-pane:last-child";
+
     private const string Flaws = """
         () => {
           const canvas = document.querySelector('.graph-container');
@@ -25,6 +27,9 @@ internal sealed class Designer(Window window)
           return [
             ...all('.x6-node, .x6-edge').filter(([, box]) => !isInside(box)).map(([cell]) => `${nameOf(cell)} is cut off`),
             ...steps.filter(([, box]) => steps.some(([, other]) => other !== box && overlap(box, other))).map(([step]) => `${nameOf(step)} is covered`),
+            ...all('.x6-port-label')
+              .filter(([label, box]) => steps.some(([step, other]) => nameOf(step) !== nameOf(label) && overlap(box, other)))
+              .map(([label]) => `the outcome ${label.textContent} covers a step`),
             ...size < 10 ? [`names have ${size} pixels`] : [],
           ];
         }
@@ -32,8 +37,8 @@ internal sealed class Designer(Window window)
 
     /// <summary>Asks the model, because a line that missed its port is drawn for a moment too.</summary>
     private const string IsConnected = """
-        ([from, to]) => Object.values(window.designer.graphBindings)
-          .some(({ graph }) => graph.getEdges().some(edge => edge.getSourceCellId() === from && edge.getTargetCellId() === to))
+        ([from, outcome, to]) => Object.values(window.designer.graphBindings)
+          .some(({ graph }) => graph.getEdges().some(edge => edge.getSourceCellId() === from && edge.getSourcePortId() === outcome && edge.getTargetCellId() === to))
         """;
 
     private IPage Page => window.Page;
@@ -199,18 +204,76 @@ internal sealed class Designer(Window window)
     /// <summary>Draws a line from an outcome to an activity.</summary>
     public async Task ConnectAsync(string from, string outcome, string to)
     {
-        await Page.EvaluateAsync("async () => { window.designer = await import('/studio/_content/Elsa.Studio.Workflows.Designer/designer.entry.js'); }");
+        await ImportModelAsync();
         // A new step gets its size late, which moves its ports.
         await Window.RepeatAsync(async () =>
         {
-            if (await Page.EvaluateAsync<bool>(IsConnected, new[] { from, to }))
+            if (await Page.EvaluateAsync<bool>(IsConnected, new[] { from, outcome, to }))
                 return;
-            await MoveToAsync(Node(from).Locator($"g[port='{outcome}'] circle").First);
-            await Page.Mouse.DownAsync();
-            await MoveToAsync(Node(to).Locator("g[port='In'] circle").First);
-            await Page.Mouse.UpAsync();
-            await Page.WaitForFunctionAsync(IsConnected, new[] { from, to }, new() { Timeout = Window.Soon });
+            await DragAsync(from, outcome, to);
+            await Page.WaitForFunctionAsync(IsConnected, new[] { from, outcome, to }, new() { Timeout = Window.Soon });
         });
+    }
+
+    /// <summary>One drag, which is not repeated if it misses.</summary>
+    public async Task DragAsync(string from, string outcome, string to)
+    {
+        await MoveToAsync(Node(from).Locator($"g[port='{outcome}'] circle").First);
+        await Page.Mouse.DownAsync();
+        await MoveToAsync(Node(to).Locator("g[port='In'] circle").First);
+        await Page.Mouse.UpAsync();
+    }
+
+    public async Task<bool> IsConnectedAsync(string from, string outcome, string to)
+    {
+        await ImportModelAsync();
+        return await Page.EvaluateAsync<bool>(IsConnected, new[] { from, outcome, to });
+    }
+
+    /// <summary>Waits until the pane of the previous step has gone, because it may have the same fields.</summary>
+    public async Task SelectAsync(string node)
+    {
+        if (await Page.Locator($".x6-node-selected[data-cell-id='{node}']").CountAsync() > 0)
+            return;
+        var pane = await Page.QuerySelectorAsync($"{Pane} .mud-tabs");
+        await Node(node).Locator(".activity-label").First.ClickAsync(new() { Force = true });
+        await pane!.WaitForElementStateAsync(ElementState.Hidden);
+    }
+
+    public async Task CheckAsync(string node, string input)
+    {
+        await SelectAsync(node);
+        await Page.Locator($"{Pane} .mud-checkbox", new() { HasText = input }).ClickAsync();
+    }
+
+    public async Task ScriptAsync(string node, string input, string script)
+    {
+        var field = await InputAsync(node, input);
+        await field.Locator("xpath=../..").Locator(".mud-menu button").ClickAsync();
+        await Page.ClickAsync(".mud-popover-open .mud-menu-item:has-text('JavaScript')");
+        await field.Locator(".monaco-editor .view-lines").ClickAsync();
+        await Page.Keyboard.InsertTextAsync(script);
+    }
+
+    /// <summary>Declares a variable with the name of an output, and binds the output to it.</summary>
+    public async Task StoreAsync(string node, string output)
+    {
+        await Page.ClickAsync(".mud-tab:has-text('Variables')");
+        await Page.ClickAsync("button:has-text('Add variable')");
+        await Page.FillAsync(".mud-dialog .mud-input-control:has(label:text-is('Name')) input", output);
+        await Page.ClickAsync(".mud-dialog-actions button:has-text('OK')");
+        await Page.WaitForSelectorAsync(".mud-dialog", new() { State = WaitForSelectorState.Detached });
+        await SelectAsync(node);
+        await Page.ClickAsync($"{Pane} .mud-tab:has-text('Output')");
+        await ChooseAsync(node, output, output);
+    }
+
+    /// <summary>Returns the text of the dialog that publishing has opened.</summary>
+    public async Task<string> CloseNoticeAsync()
+    {
+        var text = await Page.InnerTextAsync("dialog.box");
+        await Page.ClickAsync("dialog.box button");
+        return text;
     }
 
     /// <summary>Selects an activity and writes one of its inputs.</summary>
@@ -231,16 +294,16 @@ internal sealed class Designer(Window window)
     /// <summary>Selects an activity and chooses what one of its inputs offers.</summary>
     public async Task ChooseAsync(string node, string input, string value)
     {
-        await (await InputAsync(node, input)).ClickAsync();
-        await Page.Locator(".mud-popover-open [role=option]").Filter(new() { HasText = value }).ClickAsync();
+        await (await InputAsync(node, input)).Locator(".mud-input-control-input-container").First.ClickAsync();
+        await Page.Locator(".mud-popover-open, .input-list").GetByText(value, new() { Exact = true }).ClickAsync();
     }
 
-    public async Task PublishAsync()
+    public async Task PublishAsync(int status = 200)
     {
         var answer = await Page.RunAndWaitForResponseAsync(
             () => Page.Locator(".mud-toolbar button.mud-primary-text").First.ClickAsync(),
             response => response.Url.EndsWith("/workflow-definitions", StringComparison.Ordinal) && response.Request.Method == "POST" && (response.Request.PostData ?? "").Contains("\"publish\":true", StringComparison.Ordinal));
-        answer.Status.ShouldBe(200, await answer.TextAsync());
+        answer.Status.ShouldBe(status, await answer.TextAsync());
     }
 
     /// <summary>Has the browser download the definition, and answers with what is in the file.</summary>
@@ -261,10 +324,12 @@ internal sealed class Designer(Window window)
 
     private async Task<ILocator> InputAsync(string node, string input)
     {
-        // What is selected already lies under a frame.
-        await Node(node).Locator(".activity-label").ClickAsync(new() { Force = true });
+        await SelectAsync(node);
         return Page.Locator(".mud-input-control").Filter(new() { Has = Page.Locator($"label:text-is('{input}')") });
     }
+
+    private async Task ImportModelAsync() =>
+        await Page.EvaluateAsync("async () => { window.designer = await import('/studio/_content/Elsa.Studio.Workflows.Designer/designer.entry.js'); }");
 
     private async Task MoveToAsync(ILocator port)
     {

@@ -24,6 +24,7 @@ public sealed class EditedWorkflowTests(Chromium chromium) : BrowserTests
         await designer.OpenAsync(workflow);
         await designer.ShouldShowAsync(released);
         await designer.WriteAsync(step, "Deadline", "00:42:00");
+        var name = await designer.Node(step).Locator(".activity-label").InnerTextAsync();
         await designer.PublishAsync();
         await window.ShootAsync($"edited-{workflow}-studio");
 
@@ -33,7 +34,7 @@ public sealed class EditedWorkflowTests(Chromium chromium) : BrowserTests
         await page.WaitForSelectorAsync(".difference");
         await window.OnEachScreenAsync(width => window.ShootAsync($"edited-{workflow}-difference-{width}"));
         var parts = await page.Locator(".difference th[colspan]").AllInnerTextsAsync();
-        parts.Where(part => !part.EndsWith("by the release", StringComparison.Ordinal)).ShouldHaveSingleItem().ShouldContain(step);
+        parts.Where(part => !part.EndsWith("by the release", StringComparison.Ordinal)).ShouldHaveSingleItem().ShouldContain(name);
 
         await page.ClickAsync("button:has-text('Take the shipped version')");
         await page.WaitForSelectorAsync("text=The shipped version is in use.");

@@ -28,7 +28,18 @@ public sealed class DescriptorsTests(SharedServer shared) : IClassFixture<Shared
         items["Refresh"].ShouldBeNull();
         items["dropdown"]!["selectList"]!["items"]![0]!["value"]!.ToString().ShouldBe("demo");
         ((string)(await ClusterInputAsync("Masterplan.PlanCluster"))["uiHint"]!).ShouldBe("singleline");
+        Offered(await ClusterInputAsync("Masterplan.RunOperation")).ShouldBe(["demo"]);
+        (await GetAsync($"activities/{Type}/lists"))["clusters"]![0]!["pools"]!.ToJsonString().ShouldBe("""["worker"]""");
     }
+
+    [Theory]
+    [InlineData("Masterplan.WaitForApproval", "Cluster", "clusters")]
+    [InlineData("Masterplan.RunOperation", "Operation", "operations")]
+    [InlineData("Masterplan.ForEachNode", "Pool", "pools")]
+    [InlineData("Masterplan.RunCommand", "Command", "secrets")]
+    [InlineData("Elsa.FlowSendHttpRequest", "Authorization", "secrets")]
+    public async Task A_field_names_its_list(string type, string label, string list) =>
+        (await GetAsync($"activities/{type}/lists"))["fields"]![label]!["list"]!.ToString().ShouldBe(list);
 
     private async Task<JsonNode> ClusterInputAsync(string type) =>
         (await GetAsync($"activities/{type}"))["inputs"]!.AsArray().Single(input => (string)input!["name"]! == "Cluster")!;

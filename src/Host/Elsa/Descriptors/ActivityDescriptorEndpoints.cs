@@ -9,14 +9,21 @@ internal static class ActivityDescriptorEndpoints
 {
     public static void MapActivityDescriptors(this IEndpointRouteBuilder api)
     {
-        api.MapGet("/descriptors/activities", async (IActivityRegistry registry, ClusterRegistry clusters, CancellationToken token) =>
-        {
-            var live = await LiveAsync(clusters, token);
-            return ElsaJson.List([.. registry.Descriptors.OrderBy(descriptor => descriptor.TypeName, StringComparer.Ordinal)
-                .Select(live.Describe), MissingActivities.Descriptor()]);
-        });
+        api.MapGet("/descriptors/activities", ListAsync);
+        api.MapGet("/descriptors/activities/{typeName}/lists", InputLists.ReadAsync);
         api.MapGet("/descriptors/activities/{typeName}", FindAsync);
         api.MapPost("/descriptors/activities/{typeName}/options/{property}", OptionsAsync);
+    }
+
+    /// <summary>With <c>lists=own</c>, the inputs stay text fields, because the client shows <see cref="InputLists"/>.</summary>
+    private static async Task<IResult> ListAsync(
+        HttpRequest request, IActivityRegistry registry, ClusterRegistry clusters, CancellationToken token)
+    {
+        var live = request.Text("lists") == "own" ? null : await LiveAsync(clusters, token);
+        var models = registry.Descriptors
+            .OrderBy(descriptor => descriptor.TypeName, StringComparer.Ordinal)
+            .Select(descriptor => live?.Describe(descriptor) ?? ActivityModel.Of(descriptor));
+        return ElsaJson.List([.. models, MissingActivities.Descriptor()]);
     }
 
     private static async Task<IResult> FindAsync(string typeName, HttpRequest request, IActivityRegistry registry, ClusterRegistry clusters,
@@ -35,7 +42,7 @@ internal static class ActivityDescriptorEndpoints
             : Results.NotFound();
 
     private static async Task<LiveChoices> LiveAsync(ClusterRegistry clusters, CancellationToken cancellationToken) =>
-        new([.. (await clusters.ListAsync(cancellationToken)).Select(cluster => cluster.Name)]);
+        new(await clusters.ListAsync(cancellationToken));
 }
 
 internal static class DescriptorEndpoints

@@ -1,5 +1,4 @@
 using System.Collections;
-using Masterplan.Activities.Records;
 using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Host.Elsa.Descriptors;
@@ -84,29 +83,6 @@ internal sealed record ExpressionSyntax(string Type, string DisplayName, bool Is
     public static ExpressionSyntax Of(string type, bool isBrowsable = true, string? language = null) =>
         new(type, type, IsSerializable: true, isBrowsable,
             language is null ? new Dictionary<string, string>() : new() { ["MonacoLanguage"] = language });
-}
-
-internal sealed record LiveChoices(IReadOnlyList<string> Clusters)
-{
-    /// <summary>The designer asks for live choices again when the activity is selected.</summary>
-    public JsonObject Describe(ActivityDescriptor descriptor)
-    {
-        var model = ActivityModel.Of(descriptor);
-        foreach (var (input, described) in descriptor.Inputs.Zip(model["inputs"]!.AsArray()).Where(pair => IsLive(descriptor, pair.First)))
-        {
-            var choices = Specification(descriptor, input);
-            choices["Refresh"] = true;
-            (described!["uiHint"], described["uiSpecifications"]) = (InputUIHints.DropDown, choices);
-        }
-
-        return model;
-    }
-
-    public JsonObject Specification(ActivityDescriptor descriptor, InputDescriptor input) =>
-        IsLive(descriptor, input) ? InputEditors.DropDown(Clusters) : InputEditors.Specification(input);
-
-    private static bool IsLive(ActivityDescriptor descriptor, InputDescriptor input) =>
-        input.Name == nameof(ClusterActivity.Cluster) && descriptor.ClrType.IsAssignableTo(typeof(ClusterActivity));
 }
 
 internal static class InputEditors

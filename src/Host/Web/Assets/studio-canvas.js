@@ -54,8 +54,8 @@ const fit = graph => {
 };
 
 // Ways from the right of one step to the left of another, the simplest first. A lane runs above or below the target's row.
-const waysBetween = (from, to, boxes, hasLabel) => {
-  const exit = from.x + (hasLabel ? 54 : clearance);
+const waysBetween = (from, to, boxes) => {
+  const exit = from.x + clearance;
   const entry = to.x - clearance;
   const row = boxes.filter(box => box.top <= to.y && to.y <= box.bottom);
   const above = Math.min(to.y, ...row.map(box => box.top)) - clearance;
@@ -82,9 +82,8 @@ const route = graph => {
   const router = (vertices, _, view) => {
     const [from, to] = [view.sourceAnchor, view.targetAnchor];
     const boxes = graph.getNodes().map(node => node.getBBox());
-    const hasLabel = view.cell.getSourceNode()?.getPortsByGroup('out').length > 1;
     const isFree = way => !boxes.some(box => crosses([from, ...way, to], box));
-    const way = vertices.length === 0 && waysBetween(from, to, boxes, hasLabel).find(isFree);
+    const way = vertices.length === 0 && waysBetween(from, to, boxes).find(isFree);
     if (way)
       return way;
     connecting.router = ofStudio;
@@ -166,12 +165,63 @@ const keepFitted = graph => {
     graph.container.parentElement.addEventListener(touch, stop, { capture: true, once: true });
 };
 
+// In the drawing's units: the distance between the ports of a step.
+const portSpacing = 18;
+const ruler = Object.assign(document.createElement('canvas').getContext('2d'), { font: '12px Roboto, sans-serif' });
+
+// Studio sizes a step without its outcomes. Growing it is no edit, so it is neither saved nor undone.
+const makeRoom = (binding, node) => {
+  const drawn = binding.graph.findViewByCell(node)?.container;
+  const card = drawn?.querySelector('.elsa-activity');
+  const outcomes = node.getPortsByGroup('out').map(port => port.attrs?.text?.text ?? port.id);
+  if (!card || !drawn.toggleAttribute('data-outcomes', outcomes.length > 1))
+    return;
+  drawn.style.setProperty('--outcomes', `${Math.max(...outcomes.map(name => ruler.measureText(name).width)) + 18}px`);
+  card.style.width = 'max-content';
+  const size = node.size();
+  const width = Math.max(size.width, card.offsetWidth + 1);
+  const height = Math.max(size.height, outcomes.length * portSpacing);
+  card.style.width = '';
+  if (width === size.width && height === size.height)
+    return;
+  binding.suppressGraphUpdated = (binding.suppressGraphUpdated ?? 0) + 1;
+  binding.graph.disableHistory();
+  node.size(width, height);
+  binding.graph.enableHistory();
+  binding.suppressGraphUpdated--;
+};
+
+const keepRoom = binding => {
+  const { graph } = binding;
+  let frame;
+  const update = () => frame ??= requestAnimationFrame(() => {
+    for (const node of graph.container.isConnected ? graph.getNodes() : [])
+      makeRoom(binding, node);
+    frame = null;
+  });
+  new MutationObserver(update).observe(graph.view.stage, { childList: true, subtree: true });
+  graph.on('node:change:size', update);
+  update();
+};
+
+// Connections, their tools and the frames of selected steps lie over the ports.
+const preferPorts = ({ container }) => container.addEventListener('mousedown', event => {
+  const port = document.elementsFromPoint(event.clientX, event.clientY).find(hit => hit.closest('[port-group="out"]'));
+  if (!port || port === event.target)
+    return;
+  event.stopImmediatePropagation();
+  event.preventDefault();
+  port.dispatchEvent(new MouseEvent(event.type, event));
+}, { capture: true });
+
 const stepsOf = cells => cells.filter(cell => cell.isNode()).map(cell => cell.id).sort().join();
 
 const adopt = graph => {
   widen(graph.container);
   route(graph);
   keepFitted(graph);
+  preferPorts(graph);
+  graph.on('node:selected', ({ node }) => dispatchEvent(new CustomEvent('step-selected', { detail: () => (graph.getCellById(node.id) ?? node).getData() })));
   graph.on('selection:changed', () => offerChild(graph));
   // Studio loads a drawing again after some edits. The view moves only if it loads other steps, as for the body of a loop.
   graph.model.on('reseted', ({ previous, current }) => {
@@ -192,9 +242,12 @@ const announceEdits = interop => {
 
 const adopted = new WeakSet();
 const adoptNew = () => {
-  for (const { graph, interop } of Object.values(graphBindings)) {
+  for (const binding of Object.values(graphBindings)) {
+    const { graph, interop } = binding;
     if (!adopted.has(graph) && graph.container.isConnected) {
       adopted.add(graph);
+      if (binding.mode !== 'sequence')
+        keepRoom(binding);
       adopt(graph);
       announceEdits(interop);
     }

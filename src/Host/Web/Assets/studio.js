@@ -43,6 +43,7 @@
       return location.reload();
     main.setAttribute('aria-busy', 'true');
     delete main.dataset.placed;
+    mark([]);
     await remove(old);
     main.append(create(page));
     main.querySelector('h1').textContent = page.title(page.id);
@@ -94,6 +95,191 @@
     const { errors, detail } = await response.clone().json().catch(() => ({}));
     return errors ? Object.values(errors).flat() : [detail ?? `The server answered with status ${response.status}.`];
   };
+
+  // A rule of style also reaches the steps of a body that is opened later.
+  const marks = new CSSStyleSheet();
+  document.adoptedStyleSheets.push(marks);
+  const mark = ids => marks.replaceSync(ids
+    .map(id => `.x6-node[data-cell-id="${CSS.escape(id)}"] > rect { stroke: var(--bad); stroke-width: 10px; stroke-dasharray: 10 3; }`)
+    .join(''));
+
+  // Studio would show the paths in the JSON, for five seconds.
+  const showFaults = (title, found) => {
+    const placeOf = ({ step, path }) => step ? [step.name, step.input].filter(Boolean).join(' › ') : path;
+    const lines = found.map(fault => make('span', {}, make('strong', {}, `${placeOf(fault)}: `), fault.message));
+    const ids = found.flatMap(({ step }) => step?.ids ?? []);
+    mark(ids);
+    tell(title, ids.length ? [...lines, 'A red frame marks each step, and the steps that contain it.'] : lines);
+  };
+
+  // The selected step, with the lists for its fields.
+  let selected;
+  addEventListener('step-selected', async ({ detail: step }) => {
+    if (!document.querySelector(pages[1].element))
+      return;
+    const current = selected = { step, fields: {} };
+    const answer = await send(`/elsa/api/descriptors/activities/${encodeURIComponent(step().type)}/lists`);
+    Object.assign(current, answer.ok && await answer.json());
+    offerOperationInputs();
+    offerList(document.activeElement);
+  });
+
+  const controls = 'elsa-workflow-definition-editor .rz-splitter-vertical .mud-input-control';
+  const labelOf = control => control?.querySelector('.mud-input-label')?.textContent.trim();
+
+  // Null if an expression computes the input.
+  const written = input => {
+    const { type = 'Literal', value } = selected.step()[input]?.expression ?? {};
+    if (!['Literal', 'Object'].includes(type))
+      return null;
+    return value && typeof value === 'object' ? JSON.stringify(value) : `${value ?? ''}`;
+  };
+
+  const write = (field, text) => {
+    field.value = text;
+    for (const type of ['input', 'change'])
+      field.dispatchEvent(new Event(type, { bubbles: true }));
+  };
+
+  const choicesOf = list => {
+    if (list === 'clusters')
+      return selected.clusters.map(({ name }) => ({ text: name }));
+    if (list === 'operations')
+      return selected.operations.map(({ id, summary }) => ({ text: id, about: summary }));
+    const named = selected.clusters.filter(({ name }) => name === written('cluster'));
+    const clusters = named.length ? named : selected.clusters;
+    return [...new Set(clusters.flatMap(cluster => cluster[list]))].map(name => ({
+      text: list === 'secrets' ? `\${secret:${name}}` : name,
+      about: `in ${clusters.filter(cluster => cluster[list].includes(name)).map(cluster => cluster.name).join(', ')}`,
+    }));
+  };
+
+  const listOf = field => {
+    if (!selected?.clusters || !field.matches('input, textarea, .native-edit-context') || field.readOnly)
+      return null;
+    if (field.matches('.operation-inputs [name="pool"]'))
+      return 'pools';
+    const { input, list } = selected.fields[labelOf(field.closest(controls))] ?? {};
+    return written(input) === null ? null : list;
+  };
+
+  const popup = make('div', { className: 'input-list', id: 'input-list', role: 'listbox', ariaLabel: 'Choices', onmousedown: event => event.preventDefault() });
+  const placePopup = () => {
+    const field = popup.field.closest('.mud-input-control-input-container') ?? popup.field;
+    const { top, right, bottom, width } = field.getBoundingClientRect();
+    Object.assign(popup.style, { right: `${innerWidth - right}px`, maxWidth: `${width}px` });
+    popup.style.top = `${bottom + popup.offsetHeight <= innerHeight ? bottom : top - popup.offsetHeight}px`;
+  };
+  const showPopup = (field, choices, take, width = '100%') => {
+    const optionOf = ({ text, about }, index) =>
+      make('div', { id: `choice-${index}`, role: 'option', onclick: () => take(text) }, make('span', {}, text), make('small', {}, about ?? ''));
+    if (choices.length === 0)
+      return popup.remove();
+    popup.replaceChildren(...choices.map(optionOf));
+    popup.field = field;
+    popup.style.width = width;
+    field.setAttribute('aria-controls', popup.id);
+    document.body.append(popup);
+    placePopup();
+  };
+
+  // A field stays free text. A choice replaces that text, but a secret is inserted at the cursor.
+  const offerList = (field, typed = '') => {
+    const list = listOf(field);
+    if (!list)
+      return;
+    const choices = choicesOf(list);
+    const take = text => {
+      if (field.closest('.monaco-editor'))
+        monaco.editor.getEditors().find(editor => editor.hasTextFocus())?.trigger('list', 'type', { text });
+      else if (list === 'secrets')
+        document.execCommand('insertText', false, text);
+      else
+        write(field, text);
+      popup.remove();
+    };
+    if (list !== 'secrets')
+      showPopup(field, choices.filter(({ text }) => text.includes(typed)), take);
+    else if (choices.length > 0)
+      showPopup(field, [{ text: 'Insert a secret' }], () => showPopup(field, choices, take, 'auto'), 'auto');
+  };
+  for (const type of ['focusin', 'click'])
+    addEventListener(type, event => offerList(event.target), { capture: true });
+  addEventListener('input', event => offerList(event.target, event.target.value));
+  addEventListener('focusout', () => popup.remove());
+  addEventListener('scroll', () => popup.isConnected && placePopup(), { capture: true });
+  addEventListener('keydown', event => {
+    if (event.key === 'Escape')
+      popup.remove();
+    if (!popup.isConnected || !event.target.matches('input'))
+      return;
+    const options = [...popup.children];
+    const index = options.findIndex(option => option.ariaSelected === 'true');
+    const next = { ArrowDown: options[index + 1], ArrowUp: options.at(Math.max(index, 0) - 1), Enter: options[index] }[event.key];
+    if (!next)
+      return;
+    event.preventDefault();
+    event.stopImmediatePropagation();
+    for (const option of options)
+      option.ariaSelected = option === next;
+    event.target.setAttribute('aria-activedescendant', next.id);
+    next.scrollIntoView({ block: 'nearest' });
+    if (event.key === 'Enter')
+      next.click();
+  }, { capture: true });
+
+  const objectOf = text => {
+    try {
+      const parsed = JSON.parse(text || '{}');
+      return typeof parsed === 'object' && !Array.isArray(parsed) ? parsed : null;
+    } catch {
+      return null;
+    }
+  };
+
+  const operationField = ({ name, label, kind, description, isRequired }, values, save) => {
+    const key = Object.keys(values).find(given => given.toLowerCase() === name.toLowerCase()) ?? name;
+    const text = typeof (values[key] ?? '') === 'object' ? JSON.stringify(values[key]) : `${values[key] ?? ''}`;
+    const isFlag = kind === 'Flag' && ['', 'true', 'false'].includes(text);
+    const field = kind === 'Spec'
+      ? make('textarea', { name, value: text, rows: 4 })
+      : make('input', { name, value: text, type: isFlag ? 'checkbox' : 'text', checked: text === 'true', autocomplete: 'off' });
+    field.onchange = () => {
+      values[key] = (isFlag ? field.checked : field.value) || undefined;
+      save();
+    };
+    return make('label', {}, make('span', {}, isRequired ? `${label}*` : label), field, make('small', {}, description));
+  };
+
+  // Run operation gets a field for each input of its operation. These fields write the JSON of the step's input Inputs.
+  const offerOperationInputs = () => {
+    const old = document.querySelector('.operation-inputs');
+    const operation = selected?.fields.Operation && selected.operations.find(({ id }) => id === written('operation'));
+    const control = operation && [...document.querySelectorAll(controls)].find(one => labelOf(one) === 'Inputs');
+    const json = control?.querySelector('textarea.mud-input-slot:enabled');
+    const values = json && objectOf(json.value || written('inputs'));
+    const stateOf = () => JSON.stringify([selected.step().id, operation.id, values]);
+    if (values && old?.state === stateOf())
+      return;
+    old?.remove();
+    if (!values)
+      return;
+    const form = make('div', { className: 'operation-inputs', state: stateOf() });
+    const save = () => {
+      form.state = stateOf();
+      write(json, JSON.stringify(values));
+    };
+    const others = Object.keys(values)
+      .filter(key => !operation.inputs.some(({ name }) => name.toLowerCase() === key.toLowerCase()))
+      .map(name => ({ name, label: name, description: `This is no standard input of ${operation.id}. Empty the field to remove it.` }));
+    form.append(...[...operation.inputs, ...others].map(input => operationField(input, values, save)));
+    control.closest('.mud-form > * > *').before(form);
+  };
+  new MutationObserver(() => {
+    offerOperationInputs();
+    if (!popup.field?.isConnected)
+      popup.remove();
+  }).observe(document.querySelector('main'), { childList: true, subtree: true });
 
   const tabs = [...document.querySelectorAll('.kinds button')];
   for (const tab of tabs) {
@@ -158,6 +344,8 @@
       options = withDefaults(options);
     else if (pathname === '/elsa/api/workflow-definitions')
       request = ofChosenKind(request);
+    else if (pathname === '/elsa/api/descriptors/activities')
+      request = `${pathname}?lists=own`;
     const run = options.method === 'POST' && /^\/elsa\/api\/workflow-definitions\/([^/]+)\/execute$/.exec(pathname);
     if (run) {
       const body = bodyOf(options);
@@ -171,6 +359,12 @@
     if (options.method === 'POST' && pathname === '/elsa/api/workflow-definitions')
       delayLeaving(sending.then(answer => answer.clone().text()), 200);
     const response = await sending;
+    const refusal = response.status === 400 && await response.clone().json().catch(() => null);
+    if (refusal?.faults) {
+      const title = run ? 'The run was not started' : 'The workflow was not published';
+      showFaults(title, refusal.faults);
+      return new Response(JSON.stringify({ ...refusal, errors: { generalErrors: [title] } }), response);
+    }
     if (run && !response.ok)
       tell('The run was not started', await faults(response));
     else if (response.status === 409 && pathname.includes('/workflow-definition'))
@@ -181,8 +375,10 @@
         tell('The workflow is published, but', [...warnings, ...stops]);
       else if (stops.length && !alreadyPublished)
         tell('The workflow is published', stops);
-      if (workflowDefinition.isPublished)
+      if (workflowDefinition.isPublished) {
+        mark([]);
         offerShipped();
+      }
     }
     return response;
   };
@@ -290,7 +486,7 @@
     handOver = setTimeout(() => handOver = setTimeout(releaseClicks, 700));
   });
   const holdClick = event => {
-    if (!handOver || event.target.closest('.monaco-editor'))
+    if (!handOver || event.target.closest('.monaco-editor, .input-list'))
       return;
     event.stopImmediatePropagation();
     if (event.type === 'click')
