@@ -32,7 +32,7 @@ public sealed class TwoClustersTests
         await Runbook.ImportAsync(stage, await File.ReadAllTextAsync(template, TestContext.Current.CancellationToken));
 
         using var running = stage.Start(
-            "run", "Staged upgrade", "--input", "Staging=demo", "--input", "Production=prod", "--input", "Version=v1.36.6");
+            "run", "Staged upgrade", "demo", "--input", "Production=prod", "--input", "Version=v1.36.6");
         await running.NextAsync(line => line.Text.Contains("approvals approve"));
         (await VersionAsync("demo"), await VersionAsync("prod")).ShouldBe(("v1.36.6", "v1.36.5"));
         var approval = (await stage.RunAsync("approvals")).Summary;

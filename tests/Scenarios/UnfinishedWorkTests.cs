@@ -16,13 +16,13 @@ public sealed class UnfinishedWorkTests
         await stage.BootstrapAsync(workers: 2);
         using var running = stage.Start(command.Split(' '));
         var halfway = await running.NextAsync(line => line.Text.Contains(step));
-        await stage.RunAsync("runs", "cancel", halfway["run"]);
+        await stage.RunAsync("runs", "cancel", halfway!["run"]);
         (await running.EndAsync()).ShouldExitWith(14);
         (await stage.RunAsync("backup", "demo")).ShouldSucceed();
         var remote = await stage.ServeAsync(Token);
         remote.Host.Use(remote.Key!);
 
-        await stage.UntilAsync(IsShownAsync);
+        (await IsShownAsync()).ShouldBeTrue();
 
         (await remote.RunAsync(command.Split(' '))).ShouldSucceed();
         await stage.UntilAsync(async () => !await IsShownAsync());
