@@ -221,6 +221,8 @@ const adopt = graph => {
   route(graph);
   keepFitted(graph);
   preferPorts(graph);
+  // Studio leaves the button that deletes a connection beside its port after a drag.
+  graph.on('edge:connected', () => graph.getEdges().forEach(edge => edge.removeTools()));
   graph.on('node:selected', ({ node }) => dispatchEvent(new CustomEvent('step-selected', { detail: () => (graph.getCellById(node.id) ?? node).getData() })));
   graph.on('selection:changed', () => offerChild(graph));
   // Studio loads a drawing again after some edits. The view moves only if it loads other steps, as for the body of a loop.
