@@ -30,6 +30,9 @@ internal sealed class Designer(Window window)
             ...all('.x6-port-label')
               .filter(([label, box]) => steps.some(([step, other]) => nameOf(step) !== nameOf(label) && overlap(box, other)))
               .map(([label]) => `the outcome ${label.textContent} covers a step`),
+            ...all('.embedded-port')
+              .filter(([port, box]) => box.bottom > port.closest('foreignObject').getBoundingClientRect().bottom)
+              .map(([port]) => `${port.dataset.portName} is cut off`),
             ...size < 10 ? [`names have ${size} pixels`] : [],
           ];
         }
@@ -88,7 +91,7 @@ internal sealed class Designer(Window window)
         await Window.RepeatAsync(async () =>
         {
             if (!await Page.IsVisibleAsync(".mud-dialog"))
-                await Node(loop).Locator(".embedded-port").ClickAsync(new() { Force = true, Timeout = Window.Soon });
+                await Node(loop).Locator(".embedded-port:not(.embedded-port-occupied)").First.ClickAsync(new() { Force = true, Timeout = Window.Soon });
             await Page.ClickAsync(".mud-dialog-actions button:has-text('OK')", new() { Timeout = Window.Soon });
         });
         await Node(loop).WaitForAsync(new() { State = WaitForSelectorState.Detached });

@@ -110,6 +110,27 @@ public sealed class EditorTests(Chromium chromium) : BrowserTests
             designer.Node(id).Locator("rect").First.EvaluateAsync<bool>("frame => getComputedStyle(frame).stroke !== 'none'");
     }
 
+    [Fact]
+    public async Task Always_shows_both_parts_while_they_are_filled()
+    {
+        await using var window = await Window.OpenAsync(chromium, Server, AccessRole.Admin, 1440, 900);
+        var designer = new Designer(window);
+        await Definitions.SaveAsync(References.Parse(Ports)!, Token);
+        await designer.OpenAsync("ports");
+
+        foreach (var part in new[] { "body", "clean-up" })
+        {
+            await designer.CreateBodyAsync("Always");
+            await designer.AddAsync("Console", "Write Line", 200, 120);
+            await designer.LeaveAsync("Always");
+            await window.Page.WaitForSelectorAsync("main[data-placed] .embedded-port-occupied");
+            await window.ShootAsync($"always-{part}");
+            await designer.ShouldBeWholeAndLegibleAsync(part);
+        }
+
+        (await window.Page.Locator(".embedded-port-occupied").CountAsync()).ShouldBe(2);
+    }
+
     private static async Task DragEachPortAsync(Designer designer, string step, string target)
     {
         var ports = await designer.Node(step).Locator("[port-group=out]").EvaluateAllAsync<string[]>("all => all.map(one => one.getAttribute('port'))");

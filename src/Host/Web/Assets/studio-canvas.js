@@ -169,19 +169,20 @@ const keepFitted = graph => {
 const portSpacing = 18;
 const ruler = Object.assign(document.createElement('canvas').getContext('2d'), { font: '12px Roboto, sans-serif' });
 
-// Studio sizes a step without its outcomes. Growing it is no edit, so it is neither saved nor undone.
+// Studio sizes a step without its outcomes, and keeps that size when it gets a body. Growing it is no edit, so it is neither saved nor undone.
 const makeRoom = (binding, node) => {
   const drawn = binding.graph.findViewByCell(node)?.container;
   const card = drawn?.querySelector('.elsa-activity');
   const outcomes = node.getPortsByGroup('out').map(port => port.attrs?.text?.text ?? port.id);
-  if (!card || !drawn.toggleAttribute('data-outcomes', outcomes.length > 1))
+  const hasNames = card && drawn.toggleAttribute('data-outcomes', outcomes.length > 1);
+  if (!hasNames && !card?.querySelector('.embedded-port'))
     return;
-  drawn.style.setProperty('--outcomes', `${Math.max(...outcomes.map(name => ruler.measureText(name).width)) + 18}px`);
-  card.style.width = 'max-content';
+  drawn.style.setProperty('--outcomes', `${Math.max(0, ...outcomes.map(name => ruler.measureText(name).width)) + 18}px`);
+  Object.assign(card.style, { width: 'max-content', height: 'max-content' });
   const size = node.size();
   const width = Math.max(size.width, card.offsetWidth + 1);
-  const height = Math.max(size.height, outcomes.length * portSpacing);
-  card.style.width = '';
+  const height = Math.max(size.height, card.offsetHeight, outcomes.length * portSpacing);
+  Object.assign(card.style, { width: '', height: '' });
   if (width === size.width && height === size.height)
     return;
   binding.suppressGraphUpdated = (binding.suppressGraphUpdated ?? 0) + 1;
