@@ -88,6 +88,7 @@ internal sealed class StepTracker(Func<string, string> nodeOf, string run, TimeP
                 break;
             case "Canceled":
                 (step.Status, step.EndedAt) = ("cancelled", happened.Timestamp);
+                step.BadOutcome = Read(happened, StepVerdict.JournalKey);
                 break;
             case "Started":
                 (step.Status, step.EndedAt) = ("running", null);

@@ -65,7 +65,7 @@ public sealed partial class WorkflowExecutionContext
         context.CompletedAt = Now;
         if (started)
         {
-            AddLogEntry(context, "Canceled");
+            AddLogEntry(context, "Canceled", payload: context.Exception is null ? null : context.JournalData);
             Checkpoint.Executions[context.Id] = context;
             Checkpoint.CancelChildrenOf.Add(context.Id);
             Checkpoint.ResolveIncidentsOf.Add(context.Id);

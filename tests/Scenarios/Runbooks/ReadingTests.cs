@@ -35,6 +35,20 @@ public sealed class ReadingTests
 
     [Fact]
     [Trait("Length", "long")]
+    public async Task Failure_that_the_loop_passes_is_called_neither_a_stop_nor_a_cancel()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        await PublishAsync(stage, Step("ForEachNode", new { onlyRead = true, continuePastFailures = true }, Command("false")));
+
+        var run = await stage.RunPlainAsync(Run);
+        var check = (await stage.RunPlainAsync("workflows", "check", Repository.PathOf("runbooks"))).ShouldSucceed();
+
+        (run.Output.Contains("Run command  failed"), check.Output.Contains("stops if the step 'Measure disk'")).ShouldBe((true, false));
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
     public async Task Scheduled_reading_works_in_a_freeze_while_another_run_has_the_lock()
     {
         await using var stage = new Stage();

@@ -42,6 +42,7 @@ internal sealed partial record DrawnStep(JsonObject Node)
     /// <summary>No container takes over the failure of a clean-up.</summary>
     public bool HasPathForFailure =>
         Next.Any(next => next.Port == IMayFail.Port)
+        || MayBeSwitchedOn("ContinuePastFailures")
         || (Container is { } container && container.Node["cleanUp"] != Node && container.HasPathForFailure);
 
     private DrawnStep? Container
