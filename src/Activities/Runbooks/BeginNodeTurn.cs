@@ -28,6 +28,8 @@ public sealed class BeginNodeTurn : ClusterActivity, IPreviewed, ISafeguard
         if (scope.Preview is not null)
             return Progress.Done;
 
+        if (await ChangedWorkerAsync(scope) is { } changing)
+            return changing;
         if (await scope.Service<IGate>().NoteBaselineAsync(scope) is { IsDone: false } waiting)
             return waiting;
 
@@ -36,4 +38,19 @@ public sealed class BeginNodeTurn : ClusterActivity, IPreviewed, ISafeguard
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => scope.GateAsync(AttemptAsync);
+
+    /// <summary>Rotations restart workers without the lock. The baseline would take such a worker for broken, and cordon it.</summary>
+    private static async Task<Progress?> ChangedWorkerAsync(ClusterScope scope)
+    {
+        var changes =
+            from run in await scope.OtherRunsAsync()
+            from worker in scope.Plan.Workers
+            where run is { IsQuiet: false, IsUsers: false } && run.IsAt(worker.Name)
+            select $"Run '{run.Id}' is changing '{worker.Name}'";
+        if (changes.FirstOrDefault() is not { } change)
+            return null;
+
+        RenewDeadline(scope.Context);
+        return Progress.NotYet(change);
+    }
 }

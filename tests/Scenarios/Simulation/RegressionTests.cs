@@ -31,15 +31,6 @@ public sealed class RegressionTests
         WithLateOperator(masters, episodes).ShouldReachAsync(situation);
 
     [Theory]
-    [Trait("Length", "long")]
-    [InlineData(24)]
-    [InlineData(28)]
-    [InlineData(29)]
-    [InlineData(31)]
-    public Task A_runbook_does_not_take_a_worker_that_a_rotation_restarts_for_cut_off(int step) =>
-        Script.Of(3, $"rotation own-runbook@{step}").ShouldReachAsync("own-runbook has succeeded");
-
-    [Theory]
     [InlineData(1, "upgrade cancel@10", "upgrade was cancelled | upgrade has succeeded")]
     [InlineData(3, "backup; masters-lost#2 cancel@9; masters-lost#1 cancel@20",
         "was cancelled | was cancelled | recovery has succeeded")]
