@@ -5,6 +5,7 @@ using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Etcd.Backups;
 
@@ -13,7 +14,8 @@ namespace Masterplan.Activities.Etcd.Backups;
     + "Then takes snapshots of the volumes that the spec chooses. "
     + "Deletes the oldest backups beyond the number that the spec keeps.",
     DisplayName = "Back up etcd")]
-public sealed class BackupEtcd : ClusterActivity, IPreviewed
+[FlowNode(StepVerdict.Done, IMayFail.Port)]
+public sealed class BackupEtcd : ClusterActivity, IPreviewed, IMayFail
 {
     internal const string Effect = "A backup is taken.";
 
@@ -25,6 +27,9 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed
             + "It replaces no older backup and does not count as the newest.",
         DefaultValue = false)]
     public Input<bool> BeforeRestore { get; set; } = new(false);
+
+    [Output(DisplayName = "Error", Description = IMayFail.AboutError)]
+    public Output<string> Error { get; set; } = default!;
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {

@@ -2,13 +2,18 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 using Masterplan.Activities.Workloads;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Kubernetes.Drain;
 
 [Activity("Masterplan", "Kubernetes", "Keeps new pods off a node. Does nothing if the node is not registered.",
     DisplayName = "Cordon node")]
-public sealed class CordonNode : NodeActivity, IPreviewed, IOnlyChanges, IDisruptsNode
+[FlowNode(StepVerdict.Done, IMayFail.Port)]
+public sealed class CordonNode : NodeActivity, IPreviewed, IOnlyChanges, IDisruptsNode, IMayFail
 {
+    [Output(DisplayName = "Error", Description = IMayFail.AboutError)]
+    public Output<string> Error { get; set; } = default!;
+
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
         var api = await scope.AnyApiServerAsync();

@@ -4,13 +4,15 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 using Masterplan.Activities.Workloads;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Kubernetes.Drain;
 
 [Activity("Masterplan", "Kubernetes",
     "Cordons a node and drains it without breaking a PodDisruptionBudget. The node stays cordoned.",
     DisplayName = "Drain node")]
-public sealed class DrainNode : NodeActivity, IPreviewed, IOnlyChanges, IDisruptsNode
+[FlowNode(StepVerdict.Done, IMayFail.Port)]
+public sealed class DrainNode : NodeActivity, IPreviewed, IOnlyChanges, IDisruptsNode, IMayFail
 {
     [Input(
         DisplayName = "For good",
@@ -18,6 +20,11 @@ public sealed class DrainNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrupt
             + "If it is not Ready, accepted evictions are enough, as no kubelet ends its pods.",
         DefaultValue = false)]
     public Input<bool> ForGood { get; set; } = new(false);
+
+    [Output(DisplayName = "Error", Description = IMayFail.AboutError)]
+    public Output<string> Error { get; set; } = default!;
+
+    bool IMayFail.TakesClaims => true;
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {

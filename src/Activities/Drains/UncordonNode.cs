@@ -5,13 +5,18 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 using Masterplan.Activities.Workloads;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Kubernetes.Drain;
 
 [Activity("Masterplan", "Kubernetes", "Allows new pods on a node again. A cordon that a person set stays.",
     DisplayName = "Uncordon node")]
-public sealed class UncordonNode : NodeActivity, IPreviewed, IOnlyChanges
+[FlowNode(StepVerdict.Done, IMayFail.Port)]
+public sealed class UncordonNode : NodeActivity, IPreviewed, IOnlyChanges, IMayFail
 {
+    [Output(DisplayName = "Error", Description = IMayFail.AboutError)]
+    public Output<string> Error { get; set; } = default!;
+
     /// <summary>The cordon of another run stays too.</summary>
     internal bool OnlyOwn { get; init; }
 

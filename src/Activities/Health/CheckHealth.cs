@@ -10,8 +10,8 @@ namespace Masterplan.Activities.Health;
 [Activity("Masterplan", "Health",
     "Checks nodes, etcd, traffic, workloads and the spec's own checks, and compares them with a baseline. Missing data is a failure.",
     DisplayName = "Check health")]
-[FlowNode(Healthy, Worse, StepVerdict.Done)]
-public sealed class CheckHealth : ClusterActivity, ISucceedsInPreview, IGivesVerdict
+[FlowNode(Healthy, Worse, IMayFail.Port, StepVerdict.Done)]
+public sealed class CheckHealth : ClusterActivity, ISucceedsInPreview, IGivesVerdict, IMayFail
 {
     private const string Healthy = "Healthy";
     private const string Worse = "Worse";
@@ -40,6 +40,9 @@ public sealed class CheckHealth : ClusterActivity, ISucceedsInPreview, IGivesVer
 
     [Output(DisplayName = "Problems", Description = "Those problems in sentences. Empty if there are none.")]
     public Output<string> Problems { get; set; } = default!;
+
+    [Output(DisplayName = "Error", Description = IMayFail.AboutError)]
+    public Output<string> Error { get; set; } = default!;
 
     /// <summary>A first check may only take a baseline, whose purpose is to excuse its problems.</summary>
     StepVerdict IGivesVerdict.Verdict => new(Healthy, Worse)

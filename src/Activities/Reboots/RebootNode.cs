@@ -8,13 +8,15 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Lifecycle;
 
 [Activity("Masterplan", "Nodes",
     "Reboots a node that needs it, and waits until all its units run again.",
     DisplayName = "Reboot node")]
-public sealed class RebootNode : NodeActivity, IPreviewed, IOnlyChanges, IDisruptsNode
+[FlowNode(StepVerdict.Done, IMayFail.Port)]
+public sealed class RebootNode : NodeActivity, IPreviewed, IOnlyChanges, IDisruptsNode, IMayFail
 {
     public const string Flag = NodePaths.RebootRequired;
 
@@ -35,6 +37,9 @@ public sealed class RebootNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrup
 
     [Input(DisplayName = "Force", Description = "Reboots the node even if no update needs that.", DefaultValue = false)]
     public Input<bool> Force { get; set; } = new(false);
+
+    [Output(DisplayName = "Error", Description = IMayFail.AboutError)]
+    public Output<string> Error { get; set; } = default!;
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {

@@ -2,14 +2,19 @@ using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Repair;
 
 [Activity("Masterplan", "Repair",
     "Saves the end of a worker's journal for the support bundle, once in a run. Does nothing if the machine does not answer.",
     DisplayName = "Save journal")]
-public sealed class SaveJournal : NodeActivity
+[FlowNode(StepVerdict.Done, IMayFail.Port)]
+public sealed class SaveJournal : NodeActivity, IMayFail
 {
+    [Output(DisplayName = "Error", Description = IMayFail.AboutError)]
+    public Output<string> Error { get; set; } = default!;
+
     private const string Lines = "500";
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 

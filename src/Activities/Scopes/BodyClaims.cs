@@ -4,7 +4,7 @@ using Masterplan.Runtime.Authoring.Verdicts;
 namespace Masterplan.Activities.Scopes;
 
 /// <summary>
-/// The places in a run that have asked for its locks and cordons. A place is the list of the executions around a step that can end early.
+/// The places in a run that have asked for its locks and cordons. A place lists the executions with the port Failed, from a step outwards.
 /// </summary>
 internal sealed class BodyClaims(ActivityExecutionContext context, string cluster)
 {
@@ -20,7 +20,7 @@ internal sealed class BodyClaims(ActivityExecutionContext context, string cluste
     public void Note(string claim)
     {
         var place = new List<string>();
-        for (var owner = context.ParentActivityExecutionContext; owner is not null; owner = owner.ParentActivityExecutionContext)
+        for (var owner = context; owner is not null; owner = owner.ParentActivityExecutionContext)
         {
             if (owner.Activity is IMayFail)
                 place.Add(owner.Id);

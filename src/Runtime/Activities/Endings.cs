@@ -1,3 +1,4 @@
+using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Json;
@@ -42,5 +43,6 @@ public sealed class Fault : Activity
 
     protected override void Execute(ActivityExecutionContext context) =>
         throw new FaultException(
-            context.Get(Code) ?? "0", context.Get(Category) ?? "General", context.Get(FaultType) ?? "System", context.Get(Message));
+            context.Get(Code) ?? "0", context.Get(Category) ?? "General", context.Get(FaultType) ?? "System",
+            new HttpValues(context, secrets: null).Text(Message));
 }

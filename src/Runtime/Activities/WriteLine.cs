@@ -1,3 +1,4 @@
+using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Runtime.Activities;
@@ -7,8 +8,13 @@ public sealed class WriteLine : CodeActivity
 {
     public Input<string> Text { get; set; } = new("");
 
-    protected override async ValueTask ExecuteAsync(ActivityExecutionContext context) =>
-        await context.GetRequiredService<IStandardOutStreamProvider>().GetTextWriter().WriteLineAsync(context.Get(Text));
+    protected override async ValueTask ExecuteAsync(ActivityExecutionContext context)
+    {
+        var text = new HttpValues(context, secrets: null).Text(Text!);
+        if (context.ActivityState.ContainsKey(nameof(Text)))
+            context.ActivityState[nameof(Text)] = text;
+        await context.GetRequiredService<IStandardOutStreamProvider>().GetTextWriter().WriteLineAsync(text);
+    }
 }
 
 public interface IStandardOutStreamProvider

@@ -34,16 +34,15 @@ internal static class FailurePaths
         var cause = (faulted.Exception as UnhandledOutcomeException)?.Reason ?? faulted.Exception!.Message;
         var failure = $"The step '{faulted.DisplayName}' failed: {cause}";
         faulted.AddExecutionLogEntry("Warning", failure);
-        faulted.JournalData[StepVerdict.JournalKey] = IMayFail.Port;
+        for (var step = faulted; ending.Contains(step); step = step.ParentActivityExecutionContext!)
+            step.JournalData[StepVerdict.JournalKey] = IMayFail.Port;
         if (ending != faulted)
-        {
             workflow.Cancel(faulted);
+        if (ending != faulted || faulted.Activity is IMayFail { TakesClaims: true })
             workflow.Abandon(ending);
-        }
 
         if (HasPort(ending))
         {
-            ending.JournalData[StepVerdict.JournalKey] = IMayFail.Port;
             ending.SetError(ending == faulted ? cause : failure);
             await ending.CompleteActivityWithOutcomesAsync(IMayFail.Port);
             return;

@@ -46,7 +46,7 @@ public sealed class AlwaysTests
     public async Task Clean_up_follows_the_end_of_the_body(string body, string? strategy, string port, WorkflowSubStatus status, string lines)
     {
         await using var runtime = await TestRuntime.StartAsync();
-        var always = Always("a", Sequence(Activity(body, "Body")), WriteJs("Clean", "'clean: ' + variables.Why"));
+        var always = Always("a", Sequence(Activity(body, "Body")), Write("Clean", "clean: ${variable:Why}"));
         always["error"] = To("v-Why");
 
         var run = await runtime.RunAsync(Definition("ends", Chart([always, Say("next")], $"a:{port}->Say next"), ["Why:String"], incidents: strategy));

@@ -22,6 +22,7 @@ public sealed class FailureTests
             Step("WaitForCondition", new { kind = "Node", condition = "DiskPressure", deadline = "5s" }),
             Step("Notify", new { subject = "=typo()" }),
             Step("ForEachNode", null, Command("exit 5")),
+            Step("DrainNode", new { node = "worker-1", deadline = "0s" }),
         ];
         var errors = string.Join(", ", steps.Select(step => $"getOutputFrom('{step["id"]}', 'Error')"));
         var report = Step("Elsa.Fault", new { message = $"=[{errors}].join('|')" });
@@ -29,7 +30,7 @@ public sealed class FailureTests
 
         var ended = (await stage.RunAsync(Run)).ShouldExitWith(3);
 
-        ended.Incidents.ShouldHaveSingleItem().ShouldMatch(@"(?s)worker-9.*\|.*code 4.*\|.*Unicorn.*\|.*DiskPressure.*\|.*typo.*\|.*code 5");
+        ended.Incidents.ShouldHaveSingleItem().ShouldMatch(@"(?s)worker-9.*\|.*code 4.*\|.*Unicorn.*\|.*DiskPressure.*\|.*typo.*\|.*code 5.*\|Not done");
         (await HeldAsync(stage)).ShouldBeEmpty();
     }
 

@@ -151,7 +151,7 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
         [nameof(Activities.Runbooks.RunbookException)] =
             "Remove the cause that the message names. "
             + "A retry runs the step again, and a skip continues without it. "
-            + "If the step is wrong, publish a correction, and retry with the latest version.",
+            + "To correct the step, publish the workflow, and add `--latest` to the retry.",
         [nameof(Runtime.Authoring.Verdicts.UnhandledOutcomeException)] =
             "Remove the cause that the message names. "
             + "A retry runs the step again, and a skip continues as if it had succeeded. "

@@ -56,7 +56,8 @@ internal static class IncidentRemedy
             return advice;
 
         var text = $"Version {version} of the workflow is newer than this run's, and an admin can continue the run with it.";
-        var rest = advice.NeedsCorrection ? "" : $" If it does not correct the step: {advice.Text}";
+        var isOfUsersStep = advice.NeedsCorrection || advice == OfFaults[nameof(Activities.Runbooks.RunbookException)];
+        var rest = isOfUsersStep ? "" : $" If it does not correct the step: {advice.Text}";
         return new(text + rest, [Remedy.Run(Remedy.WorkflowIsCorrected, $"{Retry} --latest"), .. advice.Ways]) { NeedsCorrection = true };
     }
 

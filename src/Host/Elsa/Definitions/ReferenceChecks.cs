@@ -16,6 +16,8 @@ internal static partial class ReferenceChecks
     /// <summary>People see these inputs, so they take references to inputs and variables, but not to secrets.</summary>
     private static readonly (string Type, string Input)[] ShownInputs =
     [
+        ("Elsa.Fault", "message"),
+        ("Elsa.WriteLine", "text"),
         ("Masterplan.Notify", "subject"),
         ("Masterplan.Notify", "message"),
         ("Masterplan.Notify", "cause"),

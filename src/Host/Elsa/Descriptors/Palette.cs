@@ -11,7 +11,7 @@ internal static class Palette
     /// <summary>Steps of our operations that are useful on their own.</summary>
     private static readonly string[] AlsoGeneral =
     [
-        "AcquireDisruptionLock", "BackupEtcd", "CheckHealth", "CordonNode", "DrainNode", "NoteBaseline",
+        "AcquireDisruptionLock", "Always", "BackupEtcd", "CheckHealth", "CordonNode", "DrainNode", "LimitRunTime", "NoteBaseline",
         "Notify", "PassGate", "RebootNode", "ReleaseDisruptionLock", "RunOperation", "SaveJournal",
         "UncordonNode", "WaitForApproval", "WaitForControlPlane",
     ];

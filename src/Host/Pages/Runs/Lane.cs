@@ -46,6 +46,8 @@ internal sealed record Lane(string Name, IReadOnlyList<RunStep> Steps, Status St
         if (steps.Find(step => step.IsUnderWay) is { } running)
             return running.Error is null ? Status.Busy(running.Name) : Status.Warn(running.Name);
         var isDone = steps.TrueForAll(step => step.Status == "completed");
+        if (!isDone && steps.Find(step => step.BadOutcome is not null) is { BadOutcome: { } outcome })
+            return Status.Warn(outcome.ToLowerInvariant());
         return isDone ? Status.Good(Plural.Of(steps.Count(step => !step.IsSkipped), "step")) : Status.Idle("cancelled");
     }
 }

@@ -176,7 +176,7 @@ internal sealed class RunPicture(RunTree tree, IWorkflowDefinitions definitions,
     {
         (_, { Resolution: "Skipped" }) => Skipped,
         (_, { ResolvedAt: null }) => Failed,
-        (ActivityStatus.Completed, _) when RunDetail.Noted(execution, StepVerdict.JournalKey) is { } outcome =>
+        (ActivityStatus.Completed or ActivityStatus.Canceled, _) when RunDetail.Noted(execution, StepVerdict.JournalKey) is { } outcome =>
             Status.Warn(outcome.ToLowerInvariant()),
         (ActivityStatus.Completed, _) => RunDetail.IsSkipped(execution) ? Skipped : Done,
         (ActivityStatus.Canceled, _) => Cancelled,
@@ -187,7 +187,16 @@ internal sealed class RunPicture(RunTree tree, IWorkflowDefinitions definitions,
 
     private bool HasFailed(JsonObject activity, Place place) => ExecutionsOf(activity, place).Exists(one => StatusOf(one) == Failed);
 
-    private string NameOf(JsonObject activity) => StepNames.Of(activity, activities);
+    /// <summary>Studio shows the flowchart inside a step by the name of its port, such as Clean-up.</summary>
+    private string NameOf(JsonObject activity)
+    {
+        if (StepGraph.TypeOf(activity) != "Elsa.Flowchart" || activity.Parent is not JsonObject owner)
+            return StepNames.Of(activity, activities);
+
+        var ports = activities.Find($"{owner["type"]}")?.Ports ?? [];
+        var port = ports.FirstOrDefault(one => one.Name.Equals(activity.GetPropertyName(), StringComparison.OrdinalIgnoreCase));
+        return port?.DisplayName ?? StepNames.Of(activity, activities);
+    }
 
     /// <summary>The rail shows what these activities do.</summary>
     private static bool IsRouting(JsonObject activity, bool isFirst) => StepGraph.TypeOf(activity) switch

@@ -10,6 +10,9 @@ public interface IMayFail
 #pragma warning disable CA1716 // Definitions name the output by this property.
     Output<string> Error { get; }
 #pragma warning restore CA1716
+
+    /// <summary>The cordons and locks of such a step end when it takes the port, as those of a body do.</summary>
+    bool TakesClaims => false;
 }
 
 /// <summary>A lock, a gate or a quorum check. Its fault is an incident, whatever is drawn around it.</summary>

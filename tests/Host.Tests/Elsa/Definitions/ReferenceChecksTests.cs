@@ -15,7 +15,7 @@ public sealed class ReferenceChecksTests(SharedServer shared) : IClassFixture<Sh
     [InlineData("Elsa.WriteHttpResponse", "content", "${secret:a}", "no secret is sent")]
     [InlineData("Masterplan.Notify", "subject", "${input:Text}", null)]
     [InlineData("Masterplan.Notify", "subject", "${secret:a}", "people would see")]
-    [InlineData("Elsa.WriteLine", "text", "${input:Text}", "takes no references")]
+    [InlineData("Elsa.SetName", "value", "${input:Text}", "takes no references")]
     [InlineData("Elsa.RunJavaScript", "script", "`${input.Text}`", null)]
     public void Publishing_warns_of_a_reference_that_would_get_no_value(string type, string input, string text, string? warning)
     {
