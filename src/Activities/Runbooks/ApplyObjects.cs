@@ -24,6 +24,10 @@ public sealed class ApplyObjects : ClusterActivity, IPreviewed, IOnlyChanges, IM
     [Input(DisplayName = "Namespace", Order = -8, Description = "For objects without one; empty is 'default'.")]
     public Input<string> Namespace { get; set; } = new("");
 
+    [Input(DisplayName = "Remove null fields", Order = -7, DefaultValue = false,
+        Description = "A field, label or annotation with the value null is removed from the object. This does not apply inside lists.")]
+    public Input<bool> RemoveNullFields { get; set; } = new(false);
+
     [Output(DisplayName = "Error", Description = IMayFail.AboutError)]
     public Output<string> Error { get; set; } = default!;
 
@@ -38,7 +42,7 @@ public sealed class ApplyObjects : ClusterActivity, IPreviewed, IOnlyChanges, IM
             foreach (var item in ClusterObjects.InOrder(items))
             {
                 if (await objects.FindAsync(item, space) is { } found)
-                    await objects.ApplyAsync(item, found, ManagerOf(scope.Context), Owner, isChanged: true);
+                    await ApplyAsync(scope, objects, item, found);
                 else
                     await objects.ApplyUnservedAsync(item, space, Owner);
             }
@@ -68,6 +72,20 @@ public sealed class ApplyObjects : ClusterActivity, IPreviewed, IOnlyChanges, IM
         var workflow = context.WorkflowExecutionContext.DefinitionId;
 #endif
         return $"workflow-{CommandUnit.IdOf(workflow, context.Activity.Id)}";
+    }
+
+    private async Task ApplyAsync(ClusterScope scope, ClusterObjects objects, JsonObject item, FoundObject found)
+    {
+        var nulls = scope.Context.Get(RemoveNullFields) ? NullFields.Extract(item) : [];
+
+        // In a plan, an earlier step may be the one that sets the field.
+        var mayBeSet = nulls.Count > 0 && scope.Preview is { Changes.IsEmpty: false };
+        await objects.ApplyAsync(item, found, ManagerOf(scope.Context), Owner, isChanged: true);
+        if (!mayBeSet && !NullFields.AreIn(nulls, found.Live))
+            return;
+
+        var change = ObjectKey.Of(item, "").ChangeBy(Verbs.Update, Owner);
+        await scope.ChangeAsync([change], () => objects.Api.PatchAsync(found.Path, nulls, scope.CancellationToken));
     }
 
     /// <summary>References are expanded after parsing, so a value can add no field.</summary>

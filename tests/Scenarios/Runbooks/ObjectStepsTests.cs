@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Masterplan.Rehearsals.Harness;
 using static Masterplan.Scenarios.Runbooks.Runbook;
 
@@ -40,6 +41,29 @@ public sealed class ObjectStepsTests
         ended.Incidents.ShouldHaveSingleItem().ShouldContain("exit code 1");
         (await stage.ChangesAsync(ended.Run)).Select(change => change.Split(' ')[1]).ShouldBe(["Applying", "Deleting", "Running", "Running"]);
         ended.Lines.Where(line => line["skipped"] == "True").Select(line => line["step"]).ShouldBe(["Apply objects", "Delete objects"]);
+    }
+
+    [Fact]
+    public async Task Null_removes_the_field_that_another_step_has_set()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        await PublishAsync(
+            stage,
+            Step("ApplyObjects", new { manifest = Web.Replace("spec: {containers", "spec: {nodeSelector: {disk: none}, containers") }),
+            Remove(),
+            Remove(),
+            Step("WaitForCondition", new { kind = "deploy", objectName = "web", condition = "rollout" }));
+
+        var ended = (await stage.RunAsync([.. Run, "--input", "Text=web", "--input", "Count=1"])).ShouldSucceed();
+
+        (await stage.ChangesAsync(ended.Run)).Count.ShouldBe(2);
+
+        static JsonObject Remove() => Step("ApplyObjects", new
+        {
+            manifest = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {template: {spec: {nodeSelector: {disk: null}}}}}",
+            removeNullFields = true,
+        });
     }
 
     [Fact]
