@@ -1,3 +1,4 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Clusters.Status;
@@ -18,7 +19,12 @@ internal sealed class UnfinishedWork(IWorkflowInstances instances, ChangeLog cha
     /// <summary>After these, the whole cluster matches its spec, or is gone.</summary>
     private static readonly string[] Settling = [WorkflowIds.Bootstrap, WorkflowIds.Apply, WorkflowIds.Teardown];
 
-    private static readonly string[] Watched = [.. Operation.All.Where(one => one.Disrupts).Select(one => one.Id).Except(Recorded)];
+    private static readonly string[] Watched =
+    [
+        .. from operation in Operation.All
+           where operation.Footprint.Reach is not (Reach.Harmless or Reach.Watching) && !Recorded.Contains(operation.Id)
+           select operation.Id,
+    ];
 
     public static Finding? OfVersion(ClusterStatus cluster)
     {
