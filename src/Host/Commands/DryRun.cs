@@ -35,7 +35,8 @@ internal static class DryRun
             WriteSections(parsed, preview);
             foreach (var other in others)
             {
-                Console.WriteLine($"\nThe same run, on cluster '{other.Cluster}':");
+                Console.WriteLine();
+                Console.WriteLine($"The same run, on cluster '{other.Cluster}':");
                 WriteSections(parsed, other);
             }
         });

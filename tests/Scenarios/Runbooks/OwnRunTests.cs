@@ -19,7 +19,7 @@ public sealed class OwnRunTests
         var plan = (await stage.RunPlainAsync([.. Run, "--dry-run"])).ShouldSucceed();
         var ended = (await stage.RunAsync(Run)).ShouldSucceed();
 
-        plan.Output.ShouldMatch("(?s)demo-worker-1.*on cluster 'prod':.*prod-worker-1");
+        plan.Output.ShouldMatch("(?s)demo-worker-1.*\nThe same run, on cluster 'prod':.*prod-worker-1");
         ended.Errors.ShouldContain("also acts on cluster 'prod'");
         (await stage.RunPlainAsync("runs", "show", ended.Run)).Output.ShouldMatch("(?s)upgrade of 'demo', succeeded.*upgrade of 'prod', succeeded");
 
