@@ -75,7 +75,8 @@ internal sealed class CannedTrial(ParsedFile file, CannedCase canned)
 
     private void Notice(RunEvent happened)
     {
-        if (happened.DefinitionId != file.Id || happened.ActivityId is not { } step)
+        var isOfOwnSchedule = happened.CorrelationId is null && happened.InstanceId == happened.RootInstanceId;
+        if (isOfOwnSchedule || happened.DefinitionId != file.Id || happened.ActivityId is not { } step)
             return;
         _run ??= happened.InstanceId;
         _reached.Add(step);
