@@ -16,12 +16,13 @@ namespace Masterplan.Activities.Lifecycle;
     "Reboots a node that needs it, and waits until all its units run again.",
     DisplayName = "Reboot node")]
 [FlowNode(StepVerdict.Done, IMayFail.Port)]
-public sealed class RebootNode : NodeActivity, IPreviewed, IOnlyChanges, IDisruptsNode, IMayFail
+public sealed class RebootNode : NodeActivity, IPreviewed, IOnlyChanges, IDisruptsNode, IMayFail, ISafeguard
 {
     public const string Flag = NodePaths.RebootRequired;
 
     private const string BootIdPath = "/proc/sys/kernel/random/boot_id";
     private const string BootBefore = "BootBefore";
+    private const string IsNeeded = "IsNeeded";
 
     /// <summary>The next reboot takes another Traefik away. But a broken one must not end all reboots.</summary>
     private static readonly TimeSpan IngressPatience = TimeSpan.FromMinutes(10);
@@ -40,6 +41,9 @@ public sealed class RebootNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrup
 
     [Output(DisplayName = "Error", Description = IMayFail.AboutError)]
     public Output<string> Error { get; set; } = default!;
+
+    /// <summary>While the cluster cannot do without this master, the step is a quorum check.</summary>
+    bool ISafeguard.IsGuarding(ActivityExecutionContext context) => context.GetProperty<bool>(IsNeeded);
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
@@ -100,7 +104,9 @@ public sealed class RebootNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrup
         var shuttingDown = await node.RunAsync(IsShuttingDown, scope.CancellationToken);
         if (shuttingDown.Output.Trim() != "b true")
         {
-            if (await NeededMaster.ObstacleAsync(scope, node.Name, node) is { } needed)
+            var needed = await NeededMaster.ObstacleAsync(scope, node.Name, node);
+            scope.Context.SetProperty(IsNeeded, needed is not null);
+            if (needed is not null)
                 return needed;
             if (hasUpdate)
                 await BeginTrialAsync(scope, node);

@@ -115,5 +115,20 @@ public sealed class ReadingTests
         (await stage.ChangesAsync(ended.Run)).Count(change => change.Contains("Uncordoning")).ShouldBe(exitCode == 0 ? 2 : 0);
     }
 
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task Changing_loop_stops_at_the_quorum_check_of_a_reboot_in_its_body()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(masters: 3);
+        var reboot = Step("RebootNode", new { force = true, node = "master-1", deadline = "00:02:00" });
+        await PublishAsync(stage, Step("ForEachNode", new { drain = false, continuePastFailures = true }, reboot));
+        await stage.HangAsync("demo-master-3");
+
+        var ended = (await stage.RunAsync(Run)).ShouldExitWith(3);
+
+        ended.Incidents.ShouldHaveSingleItem().ShouldContain("no quorum without 'demo-master-1'");
+    }
+
     private static JsonObject Write(string script) => Step("Elsa.WriteLine", new { text = $"={script}" });
 }
