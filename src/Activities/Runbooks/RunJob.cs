@@ -138,6 +138,9 @@ public sealed class RunJob : ClusterActivity, IPreviewed, IGivesVerdict, IMayFai
             interruption = $"was deleted at its timeout of {context.Get(Timeout)}. {obstacle}".TrimEnd(' ', '.');
         }
 
+        if (scope.Service<IClouds>().IsRehearsal)
+            scope.Warn("This is a rehearsal, so no Job was executed. Only sleep, exit and false are simulated.");
+
         var output = new StepValues(context, scope.Cluster).Tail(await job.ReadLogAsync(pod));
         var result = new ProgramResult(exitCode ?? -1, output) { Interruption = interruption };
         return await FinishAsync(context, job, subject, await result.OrCannedAsync(scope));

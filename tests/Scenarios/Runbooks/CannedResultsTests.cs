@@ -34,7 +34,9 @@ public sealed class CannedResultsTests
         (await stage.RunAsync("workflows", "check", folder)).ShouldExitWith(2).Errors.ShouldContain("'other.json' is missing");
         File.Delete($"{folder}/other.results.yaml");
         (await stage.RunAsync("workflows", "apply", folder)).ShouldSucceed();
-        (await ShowRunAsync()).ShouldNotContain("canned");
+        var uncanned = await ShowRunAsync();
+        uncanned.ShouldNotContain("canned");
+        uncanned.ShouldContain("no Job was executed");
 
         async Task<string> ShowRunAsync() => (await stage.RunPlainAsync("runs", "show", (await stage.RunAsync(Run)).ShouldSucceed().Run)).Output;
     }
