@@ -26,6 +26,12 @@ internal sealed class StartQueues(RuntimeStore store, WorkflowGraphs graphs) : I
             return null;
 
         var ahead = await store.WriteAsync(session => StartQueue.Ahead(session, workflow, instanceId));
-        return ahead is [var active, ..] ? $"Run '{instanceId}' is number {ahead.Count} in the queue behind run '{active}'." : null;
+        if (ahead is not [var active, ..])
+            return null;
+
+        var place = $"Run '{instanceId}' is number {ahead.Count} in the queue behind run '{active}'.";
+        var isHeldUp = await store.Queries.Instance(context, active) is { } run
+            && (run.IsPaused || run.IncidentCount > 0 || await store.Queries.IsHeldUp(context, active));
+        return isHeldUp ? $"{place} That run is suspended or paused, and needs attention." : place;
     }
 }

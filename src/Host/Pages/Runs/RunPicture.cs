@@ -34,11 +34,13 @@ internal sealed class RunPicture(RunTree tree, IWorkflowDefinitions definitions,
     private readonly ILookup<string, ActivityExecutionRecord> _executions = tree.Executions.ToLookup(execution => execution.NodeId);
     private readonly ILookup<string, Incident> _incidents = tree.Incidents.ToLookup(incident => incident.ActivityInstanceId);
 
+    public bool IsQueued { get; init; }
+
     public async Task<IReadOnlyList<PictureStep>> DrawAsync()
     {
         var run = tree.Instances[0];
         var definition = await definitions.FindByVersionIdAsync(run.DefinitionVersionId, cancellationToken);
-        return await WorkflowAsync(definition, new("step", WorkflowNode, [run.Id], run.FinishedAt is not null, []));
+        return await WorkflowAsync(definition, new("step", WorkflowNode, [run.Id], run.FinishedAt is not null, []) { IsBegun = !IsQueued });
     }
 
     private async Task<IReadOnlyList<PictureStep>> WorkflowAsync(WorkflowDefinition? definition, Place place)

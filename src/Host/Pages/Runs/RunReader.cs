@@ -111,7 +111,10 @@ internal sealed class RunReader(IWorkflowInstances instances, IWorkflowDefinitio
             Verdicts = await verdicts.ListAsync(tree, cancellationToken),
             Approvals = await approvals.OfRunAsync(tree, cancellationToken),
             HasCluster = run.Cluster is not null && await registry.FindAsync(run.Cluster, cancellationToken) is not null,
-            Picture = await new RunPicture(tree, definitions, activities, now, cancellationToken).DrawAsync(),
+            Picture = await new RunPicture(tree, definitions, activities, now, cancellationToken)
+            {
+                IsQueued = detail is { Queued.Count: > 0 } && tree.Instances.Count == 1,
+            }.DrawAsync(),
             Webhooks = (await instances.ListAsync(webhooks, cancellationToken)).Items,
         });
     }
