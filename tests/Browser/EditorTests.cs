@@ -111,7 +111,7 @@ public sealed class EditorTests(Chromium chromium) : BrowserTests
     }
 
     [Fact]
-    public async Task Always_shows_both_parts_while_they_are_filled()
+    public async Task Always_shows_both_parts_while_they_are_filled_and_their_steps_get_different_names()
     {
         await using var window = await Window.OpenAsync(chromium, Server, AccessRole.Admin, 1440, 900);
         var designer = new Designer(window);
@@ -121,14 +121,17 @@ public sealed class EditorTests(Chromium chromium) : BrowserTests
         foreach (var part in new[] { "body", "clean-up" })
         {
             await designer.CreateBodyAsync("Always");
-            await designer.AddAsync("Console", "Write Line", 200, 120);
+            await designer.WriteAsync(await designer.AddAsync("Console", "Write Line", 200, 120), "Text", part);
             await designer.LeaveAsync("Always");
             await window.Page.WaitForSelectorAsync("main[data-placed] .embedded-port-occupied");
             await window.ShootAsync($"always-{part}");
             await designer.ShouldBeWholeAndLegibleAsync(part);
         }
 
-        (await window.Page.Locator(".embedded-port-occupied").CountAsync()).ShouldBe(2);
+        var steps = DefinitionNodes.All((await Definitions.FindAsync("ports", cancellationToken: Token))!.Document["root"]);
+        var lines = steps.Where(step => step["text"] is not null).Select(step => $"{step["name"]}: {DefinitionNodes.Literal(step["text"])}");
+        lines.ShouldBe(["WriteLine1: body", "WriteLine2: clean-up"]);
+        window.Errors.ShouldBeEmpty();
     }
 
     private static async Task DragEachPortAsync(Designer designer, string step, string target)

@@ -28,7 +28,7 @@ internal static class InputLists
         var known =
             from cluster in await clusters.ListAsync(token)
             select new { cluster.Name, Pools = LiveChoices.PoolsOf(cluster), Secrets = secrets.OwnNames(cluster.Name) };
-        var operations = LiveChoices.Operations.Select(one => new { one.Id, one.Summary, Inputs = one.Inputs.Select(Describe) });
+        var operations = LiveChoices.Operations.Select(one => new { one.Id, one.Label, Inputs = one.Inputs.Select(Describe) });
         return ElsaJson.Json(new { Fields = fields, Clusters = known, Operations = operations });
     }
 

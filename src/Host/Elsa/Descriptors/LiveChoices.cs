@@ -9,7 +9,8 @@ namespace Masterplan.Host.Elsa.Descriptors;
 internal sealed class LiveChoices(IReadOnlyList<ClusterRow> clusters)
 {
     /// <summary>A step starts an operation with an operator's permissions.</summary>
-    public static IEnumerable<Operation> Operations => Operation.All.Where(operation => !operation.NeedsAdmin);
+    public static IEnumerable<Operation> Operations =>
+        Operation.All.Where(operation => !operation.NeedsAdmin).OrderBy(operation => operation.Id, StringComparer.Ordinal);
 
     public static IEnumerable<string> PoolsOf(ClusterRow cluster)
     {

@@ -215,6 +215,43 @@ const preferPorts = ({ container }) => container.addEventListener('mousedown', e
   port.dispatchEvent(new MouseEvent(event.type, event));
 }, { capture: true });
 
+// The names of a workflow's steps by their ids, for each editor. Its first canvas has all steps.
+const knownNames = new WeakMap();
+const noteNames = (names, value) => {
+  if (value === null || typeof value !== 'object')
+    return;
+  if (value.id && value.type)
+    names.set(value.id, value.name);
+  Object.values(value).forEach(part => noteNames(names, part));
+};
+
+// Studio numbers new steps within their canvas, so a body and its clean-up would each have a RunCommand1.
+const numberAcrossBodies = graph => {
+  const editor = graph.container.closest('elsa-workflow-definition-editor');
+  if (!editor)
+    return;
+  const names = knownNames.get(editor) ?? new Map();
+  knownNames.set(editor, names);
+  const note = () => graph.getNodes().forEach(node => noteNames(names, node.getData()));
+  note();
+  graph.model.on('reseted', note);
+  graph.on('node:removed', ({ node }) => names.delete(node.id));
+  const add = graph.addNode.bind(graph);
+  graph.addNode = (added, options) => {
+    const proposed = added.data.name;
+    const taken = new Set(names.values());
+    let name = proposed;
+    for (let number = 1; taken.has(name); number++)
+      name = proposed.replace(/\d*$/, number);
+    names.set(added.id, added.data.name = name);
+    // The pane still has the proposed name, and writes it back with each edit.
+    return add(added, options).on('change:data', ({ current }) => {
+      if (current.name === proposed)
+        current.name = name;
+    });
+  };
+};
+
 const stepsOf = cells => cells.filter(cell => cell.isNode()).map(cell => cell.id).sort().join();
 
 const adopt = graph => {
@@ -222,8 +259,10 @@ const adopt = graph => {
   route(graph);
   keepFitted(graph);
   preferPorts(graph);
+  numberAcrossBodies(graph);
+  graph.on('node:mouseenter', ({ node, view }) => view.container.querySelector('div')?.setAttribute('title', node.getData().metadata?.description ?? ''));
   // Studio leaves the button that deletes a connection beside its port after a drag.
-  graph.on('edge:connected', () => graph.getEdges().forEach(edge => edge.removeTools()));
+  graph.on('node:mouseenter', () => graph.getEdges().forEach(edge => edge.removeTools()));
   graph.on('node:selected', ({ node }) => dispatchEvent(new CustomEvent('step-selected', { detail: () => (graph.getCellById(node.id) ?? node).getData() })));
   graph.on('selection:changed', () => offerChild(graph));
   // Studio loads a drawing again after some edits. The view moves only if it loads other steps, as for the body of a loop.
@@ -234,25 +273,36 @@ const adopt = graph => {
   place(graph);
 };
 
-const announceEdits = interop => {
+const announceEdits = ({ graph, interop }) => {
   const raise = interop.raiseGraphUpdated.bind(interop);
   interop.raiseGraphUpdated = () => {
     const taken = raise();
-    dispatchEvent(new CustomEvent('drawing-edited', { detail: taken }));
+    dispatchEvent(new CustomEvent('drawing-edited', { detail: { taken, repeat: () => graph.container.isConnected && raise() } }));
     return taken;
   };
+};
+
+// Each body gets a new canvas. The pane would keep the inputs of a step that is no longer shown.
+const opened = new WeakSet();
+const clearPane = ({ graph, interop }) => {
+  const editor = graph.container.closest('elsa-workflow-definition-editor');
+  if (opened.has(editor))
+    interop.raiseCanvasSelected();
+  else if (editor)
+    opened.add(editor);
 };
 
 const adopted = new WeakSet();
 const adoptNew = () => {
   for (const binding of Object.values(graphBindings)) {
-    const { graph, interop } = binding;
+    const { graph } = binding;
     if (!adopted.has(graph) && graph.container.isConnected) {
       adopted.add(graph);
       if (binding.mode !== 'sequence')
         keepRoom(binding);
       adopt(graph);
-      announceEdits(interop);
+      clearPane(binding);
+      announceEdits(binding);
     }
   }
 };

@@ -145,7 +145,7 @@
     if (list === 'clusters')
       return selected.clusters.map(({ name }) => ({ text: name }));
     if (list === 'operations')
-      return selected.operations.map(({ id, summary }) => ({ text: id, about: summary }));
+      return selected.operations.map(({ id, label }) => ({ text: id, about: label }));
     const named = selected.clusters.filter(({ name }) => name === written('cluster'));
     const clusters = named.length ? named : selected.clusters;
     return [...new Set(clusters.flatMap(cluster => cluster[list]))].map(name => ({
@@ -275,7 +275,20 @@
     form.append(...[...operation.inputs, ...others].map(input => operationField(input, values, save)));
     control.closest('.mud-form > * > *').before(form);
   };
+
+  // If a save ends while a step is being selected, Studio builds its fields twice, and drops an edit of the first ones.
+  // The fields therefore appear only after the timers that are pending.
+  const revealFields = async () => {
+    const form = document.querySelector('elsa-workflow-definition-editor .rz-splitter-vertical .mud-form:not([data-fields])');
+    if (!form?.querySelector('.mud-input-control'))
+      return;
+    form.dataset.fields = 'pending';
+    for (let timers = 0; timers < 6; timers++)
+      await new Promise(done => setTimeout(done));
+    form.dataset.fields = 'ready';
+  };
   new MutationObserver(() => {
+    revealFields();
     offerOperationInputs();
     if (!popup.field?.isConnected)
       popup.remove();
@@ -336,12 +349,21 @@
     return { ...options, body: JSON.stringify(body) };
   };
 
+  // Studio labels a new input 'Input 1', whatever name it gets. Forms would ask for that.
+  const withInputLabels = options => {
+    const body = bodyOf(options);
+    const unlabelled = (body.model.inputs ?? []).filter(({ displayName }) => /^Input \d+$/.test(displayName));
+    for (const input of unlabelled)
+      input.displayName = input.name;
+    return unlabelled.length ? { ...options, body: JSON.stringify(body) } : options;
+  };
+
   // Studio's requests pass here, so that people see what its elements do not show: why a run was refused, and which steps of a published workflow no run can reach.
   const send = window.fetch.bind(window);
   window.fetch = async (request, options = {}) => {
     const { pathname } = new URL(request.url ?? request, base);
     if (pathname === '/elsa/api/workflow-definitions' && options.method === 'POST')
-      options = withDefaults(options);
+      options = withInputLabels(withDefaults(options));
     else if (pathname === '/elsa/api/workflow-definitions')
       request = ofChosenKind(request);
     else if (pathname === '/elsa/api/descriptors/activities')
@@ -356,8 +378,13 @@
       options = { ...options, body: JSON.stringify({ ...body, input: { ...body.input, ...input } }) };
     }
     const sending = send(request, options);
-    if (options.method === 'POST' && pathname === '/elsa/api/workflow-definitions')
+    if (options.method === 'POST' && pathname === '/elsa/api/workflow-definitions') {
+      unsaved = null;
       delayLeaving(sending.then(answer => answer.clone().text()), 200);
+    }
+    // Studio takes over the saved draft only after it has read the descriptors again.
+    if (pathname === '/elsa/api/descriptors/activities')
+      delayLeaving(sending.then(answer => answer.clone().blob()), 200);
     const response = await sending;
     const refusal = response.status === 400 && await response.clone().json().catch(() => null);
     if (refusal?.faults) {
@@ -498,7 +525,8 @@
 
   // Studio leaves the body of a loop with the draft that the server has sent last, and drops later edits.
   // It saves 500 ms after an edit, so a click on the breadcrumbs waits until it has read the answer.
-  const breadcrumbs = 'elsa-workflow-definition-editor .mud-breadcrumbs a';
+  // The tabs of a step and of the workflow open with that draft too.
+  const breadcrumbs = 'elsa-workflow-definition-editor :is(.mud-breadcrumbs a, .mud-tab)';
   // Safari has no requestIdleCallback.
   const idle = () => new Promise(done => window.requestIdleCallback?.(done, { timeout: 5000 }) ?? setTimeout(done));
   let saving = Promise.resolve();
@@ -507,7 +535,21 @@
     const pause = () => new Promise(done => setTimeout(done, milliseconds));
     saving = Promise.allSettled([saving, work.then(idle).then(pause)]);
   };
-  addEventListener('drawing-edited', event => delayLeaving(event.detail, 700));
+
+  // A busy Studio can miss the save of an edit, so an edit without a save is announced again.
+  let unsaved;
+  const ensureSaved = async edit => {
+    unsaved = edit;
+    await edit.taken;
+    for (let repeats = 0; repeats < 5 && unsaved === edit; repeats++) {
+      await idle().then(() => new Promise(done => setTimeout(done, 900))).then(idle);
+      if (!document.querySelector('elsa-workflow-definition-editor .mud-toolbar .mud-switch input:checked'))
+        return;
+      if (unsaved === edit)
+        await edit.repeat();
+    }
+  };
+  addEventListener('drawing-edited', event => delayLeaving(ensureSaved(event.detail), 0));
   addEventListener('click', async event => {
     const link = event.target.closest(breadcrumbs);
     if (!link || isLeaving)
@@ -519,7 +561,7 @@
       await awaited.then(idle);
     }
     isLeaving = true;
-    [...document.querySelectorAll(breadcrumbs)].find(shown => shown.text === link.text)?.click();
+    [link, ...document.querySelectorAll(breadcrumbs)].find(shown => shown.isConnected && shown.textContent === link.textContent)?.click();
     isLeaving = false;
   }, { capture: true });
 
