@@ -258,17 +258,24 @@ internal sealed class Designer(Window window)
         await Page.Keyboard.InsertTextAsync(script);
     }
 
-    /// <summary>Declares a variable with the name of an output, and binds the output to it.</summary>
-    public async Task StoreAsync(string node, string output)
+    public async Task DeclareAsync(string variable)
     {
+        var name = Page.Locator(".mud-dialog .mud-input-control:has(label:text-is('Name')) input");
         await Page.ClickAsync(".mud-tab:has-text('Variables')");
         await Page.ClickAsync("button:has-text('Add variable')");
-        await Page.FillAsync(".mud-dialog .mud-input-control:has(label:text-is('Name')) input", output);
-        await Page.ClickAsync(".mud-dialog-actions button:has-text('OK')");
-        await Page.WaitForSelectorAsync(".mud-dialog", new() { State = WaitForSelectorState.Detached });
+        await Assertions.Expect(name).Not.ToBeEmptyAsync(new() { Timeout = Window.Patience });
+        await name.FillAsync(variable);
+        await Page.RunAndWaitForRequestFinishedAsync(
+            () => Page.ClickAsync(".mud-dialog-actions button:has-text('OK')"),
+            new() { Predicate = request => request.PostData?.Contains(variable) == true });
+    }
+
+    public async Task BindAsync(string node, string output, string variable)
+    {
         await SelectAsync(node);
         await Page.ClickAsync($"{Pane} .mud-tab:has-text('Output')");
-        await ChooseAsync(node, output, output);
+        await Page.WaitForSelectorAsync($"{Pane} .mud-tab-active:has-text('Output')");
+        await ChooseAsync(node, output, variable);
     }
 
     /// <summary>Returns the text of the dialog that publishing has opened.</summary>
