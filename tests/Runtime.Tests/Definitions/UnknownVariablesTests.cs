@@ -32,9 +32,12 @@ public sealed class UnknownVariablesTests
     public async Task Publishing_names_the_step_and_the_declared_variable()
     {
         await using var runtime = await TestRuntime.StartAsync(works: false);
-        var script = Activity("Elsa.RunJavaScript", "Note", ("script", Literal("variables.Ful.push(1)")));
+        var script = Activity("Elsa.RunJavaScript", "9df6290c", ("name", "Note"), ("script", Literal("variables.Ful.push(1)")));
 
-        runtime.Definitions.Validate(With(script).ToJsonString()).ShouldHaveSingleItem().ShouldBe(new(
+        var fault = runtime.Definitions.Validate(With(script).ToJsonString()).ShouldHaveSingleItem();
+
+        fault.Step.ShouldNotBeNull().Name.ShouldBe("Note");
+        (fault.Path, fault.Message).ShouldBe((
             "root.activities[0].script.expression.value",
             "The step 'Note' uses the variable 'Ful', which is not declared in its scope. Did you mean 'Full'?"));
     }

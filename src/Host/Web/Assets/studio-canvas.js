@@ -282,6 +282,23 @@ const announceEdits = ({ graph, interop }) => {
   };
 };
 
+const selectAfterSave = ({ graph, interop }) => {
+  const raise = interop.raiseActivitySelected.bind(interop);
+  interop.raiseActivitySelected = activity => {
+    const node = graph.getCellById(activity.id);
+    // Studio may have loaded the drawing again meanwhile, as it does when a body opens.
+    const select = () => {
+      const shown = Object.values(graphBindings).find(one => one.graph.container.isConnected)?.graph;
+      const current = shown?.getCellById(activity.id);
+      if (current === node && graph.isSelected(node))
+        raise(node.getData());
+      else if (current && current !== node && shown.isSelectionEmpty())
+        shown.select(current);
+    };
+    return node ? dispatchEvent(new CustomEvent('selection-asked', { detail: select })) : raise(activity);
+  };
+};
+
 // Each body gets a new canvas. The pane would keep the inputs of a step that is no longer shown.
 const opened = new WeakSet();
 const clearPane = ({ graph, interop }) => {
@@ -302,6 +319,8 @@ const adoptNew = () => {
         keepRoom(binding);
       adopt(graph);
       clearPane(binding);
+      if (graph.container.closest('elsa-workflow-definition-editor'))
+        selectAfterSave(binding);
       announceEdits(binding);
     }
   }

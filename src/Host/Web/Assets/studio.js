@@ -275,20 +275,7 @@
     form.append(...[...operation.inputs, ...others].map(input => operationField(input, values, save)));
     control.closest('.mud-form > * > *').before(form);
   };
-
-  // If a save ends while a step is being selected, Studio builds its fields twice, and drops an edit of the first ones.
-  // The fields therefore appear only after the timers that are pending.
-  const revealFields = async () => {
-    const form = document.querySelector('elsa-workflow-definition-editor .rz-splitter-vertical .mud-form:not([data-fields])');
-    if (!form?.querySelector('.mud-input-control'))
-      return;
-    form.dataset.fields = 'pending';
-    for (let timers = 0; timers < 6; timers++)
-      await new Promise(done => setTimeout(done));
-    form.dataset.fields = 'ready';
-  };
   new MutationObserver(() => {
-    revealFields();
     offerOperationInputs();
     if (!popup.field?.isConnected)
       popup.remove();
@@ -377,13 +364,15 @@
         return new Response('', { status: 400, headers: { 'x-elsa-workflow-cannot-start': 'True' } });
       options = { ...options, body: JSON.stringify({ ...body, input: { ...body.input, ...input } }) };
     }
+    const isSave = options.method === 'POST' && pathname === '/elsa/api/workflow-definitions';
+    const endsSave = pathname === '/elsa/api/descriptors/activities' && document.querySelector('.x6-node');
     const sending = send(request, options);
-    if (options.method === 'POST' && pathname === '/elsa/api/workflow-definitions') {
+    if (isSave) {
       unsaved = null;
       delayLeaving(sending.then(answer => answer.clone().text()), 200);
     }
     // Studio takes over the saved draft only after it has read the descriptors again.
-    if (pathname === '/elsa/api/descriptors/activities')
+    if (endsSave)
       delayLeaving(sending.then(answer => answer.clone().blob()), 200);
     const response = await sending;
     const refusal = response.status === 400 && await response.clone().json().catch(() => null);
@@ -550,16 +539,28 @@
     }
   };
   addEventListener('drawing-edited', event => delayLeaving(ensureSaved(event.detail), 0));
+  const untilSaved = async () => {
+    for (let awaited; awaited !== saving;) {
+      awaited = saving;
+      await awaited.then(idle);
+    }
+  };
+
+  // If a step is selected during a save, Studio can reset its fields to that draft, and drop their first edit.
+  addEventListener('selection-asked', async ({ detail: select }) => {
+    const main = document.querySelector('main.studio');
+    main.dataset.selecting = '';
+    await untilSaved();
+    delete main.dataset.selecting;
+    select();
+  });
   addEventListener('click', async event => {
     const link = event.target.closest(breadcrumbs);
     if (!link || isLeaving)
       return;
     event.stopImmediatePropagation();
     event.preventDefault();
-    for (let awaited; awaited !== saving;) {
-      awaited = saving;
-      await awaited.then(idle);
-    }
+    await untilSaved();
     isLeaving = true;
     [link, ...document.querySelectorAll(breadcrumbs)].find(shown => shown.isConnected && shown.textContent === link.textContent)?.click();
     isLeaving = false;
