@@ -138,7 +138,7 @@ public sealed class WaitForApproval : NamedClusterActivity, ISucceedsInPreview, 
     private static string DescribeRejection(VerdictHandling handling)
     {
         if (handling.OutcomesAfter(Approval.Rejected) is not { } ports)
-            return "A rejection stops the run.";
+            return handling.HasCleanUp ? "A rejection stops the run, after its clean-up." : "A rejection stops the run.";
 
         var steps = string.Join(" and ", ports.SelectMany(handling.StepsAfter).Select(step => $"'{step}'"));
         return steps.Length == 0

@@ -1,4 +1,5 @@
 using Masterplan.Rehearsals.Harness;
+using Microsoft.AspNetCore.Http;
 using static Masterplan.Scenarios.Runbooks.Runbook;
 
 namespace Masterplan.Scenarios.Runbooks;
@@ -12,7 +13,7 @@ public sealed class CannedResultsTests
         await stage.BootstrapAsync();
         var sent = 0;
         var job = Step("RunJob", new { image = "busybox" });
-        var post = Step("Elsa.FlowSendHttpRequest", new { url = stage.Listen(_ => Task.FromResult(++sent)), enableResiliency = true });
+        var post = Step("Elsa.FlowSendHttpRequest", new { url = stage.Listen(request => request.Response.WriteAsync($"{++sent}")), enableResiliency = true });
         var write = Step("Elsa.WriteLine", new { text = $"='ticket ' + getOutputFrom('{post["id"]}', 'ParsedContent').id" });
         var folder = Directory.CreateDirectory($"{stage.Data}-files").FullName;
         var file = $"{folder}/mine.results.yaml";

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Masterplan.Rehearsals.Harness;
-using Masterplan.Scenarios.Meetings;
 using static Masterplan.Scenarios.Runbooks.Runbook;
 
 namespace Masterplan.Scenarios.Runbooks;

@@ -151,11 +151,11 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
         [nameof(Activities.Runbooks.RunbookException)] =
             "Remove the cause that the message names. "
             + "A retry runs the step again, and a skip continues without it. "
-            + "To correct the step, publish the workflow, and add `--latest` to the retry.",
+            + "To correct the step, publish the workflow, and retry with the latest version.",
         [nameof(Runtime.Authoring.Verdicts.UnhandledOutcomeException)] =
             "Remove the cause that the message names. "
             + "A retry runs the step again, and a skip continues as if it had succeeded. "
-            + "To let later runs continue, connect that outcome in Studio.",
+            + "You can also correct the step or connect that outcome in Studio, and retry with the latest version.",
         [nameof(Activities.Steps.StepInputException)] = new(
             "If an input of the run is wrong, cancel it and start a new one. "
             + "Otherwise, correct the step in Studio, publish it, and retry with the latest version.",

@@ -47,7 +47,8 @@ internal sealed record RunAction(string Name, string Label, string Summary, Func
         new("pause", "Pause", "Starts no further step; what runs now ends first.", run => !run.IsOver && !run.IsPaused,
             (runtime, run, token) => runtime.PauseAsync(run, token)),
         new("resume", "Resume", "Continues after a pause.", run => run.IsPaused, (runtime, run, token) => runtime.ResumeAsync(run, token)),
-        new("cancel", "Cancel", "Ends the run and its child runs, and releases its locks. A restore first reaches a safe point.",
+        new("cancel", "Cancel",
+            "Ends the run and its child runs after their clean-ups, and releases its locks. A restore first reaches a safe point.",
             run => !run.IsOver, (runtime, run, token) => runtime.CancelAsync(run, token)),
         ForceCancel,
     ];

@@ -16,6 +16,7 @@ public sealed class VerdictHandling
         var drawn = new DrawnStep(step);
         (Step, Verdict) = (drawn.Name, verdict);
         _next = drawn.Next.ToLookup(next => next.Port, next => next.Target.Name);
+        HasCleanUp = drawn.Containers.Any(container => container.Node["cleanUp"] is not null);
         _mayAccept = verdict.AcceptedBy.Any(drawn.MayBeSwitchedOn);
         _isCaught = !verdict.IsFinal && drawn.HasPathForFailure;
 
@@ -37,6 +38,9 @@ public sealed class VerdictHandling
     public string Step { get; }
 
     public StepVerdict Verdict { get; }
+
+    /// <summary>A step around this one cleans up even if the run stops.</summary>
+    public bool HasCleanUp { get; }
 
     public bool IsRead { get; }
 
