@@ -104,7 +104,7 @@ public sealed class ForEachNode : NodeSelection, IComposite, IPreviewed
 #if ELSA
         var sharesValues = true;
 #else
-        var sharesValues = Runtime.Activities.SharedValues.AreUsedBelow(context);
+        var sharesValues = context.GetRequiredService<ISharedValues>().AreUsedBelow(context);
 #endif
         var atOnce = sharesValues ? 1 : MostReadAtOnce;
         var names = nodes.ConvertAll(node => node.Name);

@@ -4,11 +4,9 @@ using Masterplan.Runtime.Definitions.Expressions;
 
 namespace Masterplan.Runtime.Activities;
 
-/// <summary>All executions of a step write to the same variables and outputs.</summary>
-public static class SharedValues
+internal sealed class SharedValues : ISharedValues
 {
-    /// <summary>Whether parallel executions of the steps below this one could read each other's values.</summary>
-    public static bool AreUsedBelow(ActivityExecutionContext context) =>
+    public bool AreUsedBelow(ActivityExecutionContext context) =>
         WorkflowGraph.Below(context.ActivityNode).Any(step => Stores(step) || ReadsOutput(step) || MayHide(step, context));
 
     private static bool Stores(ActivityNode step) =>

@@ -84,6 +84,7 @@ public static class RuntimeServiceCollectionExtensions
         services.AddSingleton<ConcurrencyLimit>();
         services.AddSingleton<RunLimits>();
         services.AddSingleton<VersionChanges>();
+        services.AddSingleton<ISharedValues, SharedValues>();
         services.AddSingleton<InstanceRunner>();
         services.AddSingleton<ChildDispatcher>();
         services.AddSingleton<HttpSender>();
