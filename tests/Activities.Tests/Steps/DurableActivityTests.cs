@@ -87,7 +87,7 @@ public sealed class DurableActivityTests
         var incident = (await host.Instances.IncidentsAsync(run, cancellationToken: Token)).Single();
         incident.Message.ShouldBe("Not done after 3 min: the port is held");
         incident.ExceptionType.ShouldEndWith(nameof(NotInTimeException));
-        (incident.ActivityId, incident.DisplayName).ShouldBe(("Step", "Probe"));
+        (incident.ActivityId, incident.DisplayName).ShouldBe(("Step", "Step"));
     }
 
     [Fact]

@@ -108,7 +108,7 @@ public sealed class EventsTests
     {
         await using var runtime = await TestRuntime.StartAsync(works: false);
         var refusal = await Should.ThrowAsync<DefinitionException>(() => PublishAsync(runtime, Started("nameless", "")));
-        refusal.Faults.ShouldHaveSingleItem().ToString().ShouldBe("root.activities[0]: An event that starts a workflow needs a name.");
+        refusal.Faults.ShouldHaveSingleItem().ToString().ShouldBe("step 'Event' at root.activities[0]: An event that starts a workflow needs a name.");
     }
 
     private static JsonObject Started(string id, string name, params JsonObject[] more)
