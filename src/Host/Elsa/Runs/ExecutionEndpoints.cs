@@ -139,16 +139,18 @@ internal sealed class FirstExecution(IWorkflowRuntime runtime, IWorkflowInstance
             // Only a run that an earlier request has started may have settled before anyone listened.
             return (id, request.IdempotencyKey is not null && await HasSettledAsync(id, cancellationToken));
         },
+        bookmark: null,
         longest,
         cancellationToken);
 
     public Task<string> ResumeAsync(string instanceId, string bookmarkId, Dictionary<string, object?> input, TimeSpan? longest,
         CancellationToken cancellationToken) => AwaitAsync(
         async () => (instanceId, HasSettled: !await runtime.TriggerBookmarkAsync(bookmarkId, input, cancellationToken)),
+        bookmarkId,
         longest,
         cancellationToken);
 
-    private async Task<string> AwaitAsync(Func<Task<(string Id, bool HasSettled)>> begin, TimeSpan? longest,
+    private async Task<string> AwaitAsync(Func<Task<(string Id, bool HasSettled)>> begin, string? bookmark, TimeSpan? longest,
         CancellationToken cancellationToken)
     {
         using var subscription = events.Subscribe(happened => happened.ActivityId is null && happened.EventName != "WorkflowStarted");
@@ -159,7 +161,7 @@ internal sealed class FirstExecution(IWorkflowRuntime runtime, IWorkflowInstance
         {
             if (!hasSettled)
                 await foreach (var happened in subscription.ReadAllAsync(either.Token))
-                    if (happened.InstanceId == id)
+                    if (happened.InstanceId == id && (bookmark is null || await HasSettledAfterAsync(id, bookmark, cancellationToken)))
                         break;
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested)
@@ -169,6 +171,11 @@ internal sealed class FirstExecution(IWorkflowRuntime runtime, IWorkflowInstance
 
         return id;
     }
+
+    /// <summary>A bookmark is stored before the event of its suspension is published, so that event may still arrive.</summary>
+    private async Task<bool> HasSettledAfterAsync(string id, string bookmark, CancellationToken cancellationToken) =>
+        (await instances.BookmarksAsync(id, cancellationToken)).All(one => one.Id != bookmark)
+        && await HasSettledAsync(id, cancellationToken);
 
     private async Task<bool> HasSettledAsync(string id, CancellationToken cancellationToken) =>
         await instances.FindAsync(id, cancellationToken) is { } instance
