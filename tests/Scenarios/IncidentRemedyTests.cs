@@ -23,7 +23,7 @@ public sealed class IncidentRemedyTests
 
     [Theory]
     [InlineData("NodeException", "Node 'demo-worker-1' has no address: its instance was not launched.", "cancel")]
-    [InlineData("ExpressionException", "x is not defined", "cancel")]
+    [InlineData("ExpressionException", "x is not defined", "retry --latest")]
     [InlineData("NodeException", "The disk is full.", "retry")]
     public void Advice_that_ends_the_run_is_not_followed_by_a_retry(string fault, string message, string verb)
     {

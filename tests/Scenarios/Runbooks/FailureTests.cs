@@ -21,11 +21,15 @@ public sealed class FailureTests
             Step("WaitForCondition", new { kind = "Node", condition = "DiskPressure", deadline = "5s" }),
             Step("Notify", new { subject = "=typo()" }),
             Step("ForEachNode", null, Command("exit 5")),
-            Step("DrainNode", new { node = "worker-1", deadline = "0s" }),
+            Step("DrainNode", new { node = "master-1", deadline = "0s" }),
         ];
         var errors = string.Join(", ", steps.Select(step => $"getOutputFrom('{step["id"]}', 'Error')"));
         var report = Step("Elsa.Fault", new { message = $"=[{errors}].join('|')" });
-        await ImportAsync(stage, Chain([.. steps.Select(step => (step, "Failed")), (report, "")]));
+        const string Pod = """
+            {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "slow"},
+             "spec": {"nodeName": "demo-master-1", "containers": [{"name": "web", "image": "docker.io/library/busybox:1.37"}]}}
+            """;
+        await ImportAsync(stage, Chain([(Step("ApplyObjects", new { manifest = Pod }), "Done"), .. steps.Select(step => (step, "Failed")), (report, "")]));
 
         var ended = (await stage.RunAsync(Run)).ShouldExitWith(3);
 

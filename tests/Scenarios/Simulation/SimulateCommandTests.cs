@@ -75,7 +75,7 @@ public sealed class SimulateCommandTests : IDisposable
 
         ended.ExitCode.ShouldBe(1, ended.Output + ended.Errors);
         ended.Output.ShouldContain(
-            """[{"workflow":"own","ran":1,"succeeded":0,"stepsStruck":0}],"passed":false""");
+            """[{"workflow":"own","ran":1,"succeeded":0,"stepsStruck":0,"unreached":[]}],"passed":false""");
     }
 
     [Fact]
