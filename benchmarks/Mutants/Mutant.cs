@@ -14,21 +14,39 @@ internal sealed record Mutant(ShippedWorkflow Workflow, string Step)
         "StopInstance", "PassGate",
     ];
 
+    /// <summary>All workflows share the code of the frames, so one workflow stands for the others.</summary>
+    private static readonly (string Workflow, string Step)[] OfFrames =
+    [
+        ("master-replace", "Turn.Begin"),
+        ("node-reboot", "Turn.RebootLock"),
+        ("node-reboot", "Turn.Drain"),
+        ("node-remove", "Turn.LastDrain"),
+        ("node-upgrade", "Turn.Gate"),
+        ("worker-remove", "Operation.Lock"),
+        ("worker-add", "Operation.NewNodes"),
+        ("worker-replace", "Operation.ControlPlane"),
+        ("master-remove", "Operation.Gate"),
+    ];
+
     public string Name => $"{Workflow.Id}/{Step}";
 
     public static IEnumerable<Mutant> All() =>
         from workflow in Release.OfProgram().Workflows
-        from step in DefinitionNodes.All(workflow.Document["root"])
-        where IsGuard(step)
-        select new Mutant(workflow, $"{step["id"]}");
+        let drawn = DefinitionNodes.All(workflow.Document["root"]).Where(IsGuard)
+        let framing = OfFrames.Where(guard => guard.Workflow == workflow.Id)
+        from step in drawn.Select(one => $"{one["id"]}").Concat(framing.Select(guard => guard.Step))
+        select new Mutant(workflow, step);
 
     /// <summary>An empty sequence takes the step's place, so that its connections stay.</summary>
     public WorkflowFile ToFile()
     {
         var document = Workflow.Document;
-        var step = DefinitionNodes.All(document["root"]).Single(one => $"{one["id"]}" == Step);
-        step.Clear();
-        (step["id"], step["type"]) = (Step, "Elsa.Sequence");
+        if (DefinitionNodes.All(document["root"]).SingleOrDefault(one => $"{one["id"]}" == Step) is { } step)
+        {
+            step.Clear();
+            (step["id"], step["type"]) = (Step, "Elsa.Sequence");
+        }
+
         return new($"{Workflow.Id}.json", document.ToJsonString());
     }
 

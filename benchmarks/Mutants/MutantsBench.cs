@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Frames;
 using Masterplan.Activities.Steps;
 using Masterplan.Bench.Bootstrap;
 using Masterplan.Bench.Reports;
@@ -76,6 +77,7 @@ internal static class MutantsBench
     private static async Task<(string Verdict, string Reason)> JudgeAsync(
         Mutant mutant, CancellationToken token)
     {
+        Safeguards.Mutated.Value = mutant.Name;
         var root = RootCommandFactory.Create();
         CommandLine program = (arguments, leave) => CommandRunner.RunAsync(root, arguments, leave);
         var setup = new SimulationSetup(program, [mutant.ToFile()]) { CancellationToken = token };

@@ -7,35 +7,22 @@ internal static class OtherGuards
 {
     private static readonly Dictionary<string, string[]> Mutants = new()
     {
-        ["The child workflow takes the lock before it drains a node."] =
+        ["The opening takes the lock if the drawing does not."] =
         [
-            "cluster-upgrade/TakeLock", "drain-cleanup/TakeLock", "master-remove/TakeLock",
-            "master-replace/TakeLock", "os-maintenance/TakeLock",
+            "cluster-recovery/TakeLock", "cluster-restore/TakeLock", "cluster-rollback/TakeLock",
+            "drain-cleanup/TakeLock", "worker-repair/TakeLock",
         ],
-        ["'Change control plane' takes the lock itself, and so does the child that drains."] =
-            ["cluster-rollback/TakeLock", "upgrade-soak/TakeLock"],
         ["'Remove masters' waits for the same members, and a drain spares the last API server."] =
             ["master-remove/StayingHealthy"],
-        ["Each shipped parent holds the lock already."] =
-            ["master-withdraw/HoldLock", "node-reboot/HoldLock", "node-upgrade/HoldLock"],
-        ["The arbiter admits the run only beside resting runs, and the child that drains takes the lock."] =
-            ["cluster-recovery/TakeLock", "worker-repair/TakeLock"],
         ["The lock in the next step waits for the cancelled run."] = ["drain-cleanup/OthersEnded"],
-        ["'Reboot node' waits until both etcd clusters have a quorum without its master."] =
-            ["node-reboot/InfraHealthy", "node-reboot/EtcdHealthy"],
-        ["The gate that follows waits until the node is Ready, and its units and static pods run."] =
+        ["The turn or the ending waits until the node is Ready, and its units and static pods run."] =
         [
-            "bootstrap-join-workers/PodsRun", "node-reboot/MasterBack", "node-reboot/NodesReady",
-            "node-upgrade/NodeReady", "rotation-node/PodsRun", "rotation-node/MasterBack",
-            "rotation-node/Ready", "master-update-nodes/NodesReady", "master-wait/InfraHealthy",
+            "bootstrap-join-workers/PodsRun", "node-upgrade/NodeReady", "node-upgrade/EtcdBack",
+            "rotation-node/PodsRun", "master-update-nodes/NodesReady", "master-wait/InfraHealthy",
             "master-wait/EtcdHealthy", "master-wait/ApiServerBack", "master-replace/MasterBack",
-            "node-upgrade/EtcdBack",
         ],
-        ["A gate has just checked the masters."] =
-        [
-            "master-remove/ControlPlaneHealthy", "master-replace/ControlPlaneHealthy",
-            "rotation-stage/ControlPlaneHealthy",
-        ],
+        ["The turn begins only if the other members have a quorum."] = ["node-upgrade/EtcdHealthy"],
+        ["A gate has just checked the masters."] = ["rotation-stage/ControlPlaneHealthy"],
         ["These steps restart no member of that etcd, and the end of the upgrade waits for all members."] =
             ["node-upgrade/InfraHealthy", "upgrade-soak/ControlPlaneHealthy"],
         ["The next step that needs etcd or the API is retried until they answer."] =

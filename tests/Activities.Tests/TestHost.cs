@@ -1,15 +1,16 @@
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Composition;
+using Masterplan.Activities.Frames;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Pki;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
 using Masterplan.Activities.Tests.Cloud;
-using Masterplan.Activities.Tests.Records;
 using Masterplan.Activities.Tests.Kubernetes;
 using Masterplan.Activities.Tests.Nodes.Artifacts;
+using Masterplan.Activities.Tests.Records;
 using Masterplan.Activities.Tests.Steps;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
@@ -149,7 +150,7 @@ internal sealed class TestHost : IAsyncDisposable
         .AddSingleton<ISecretStore, MemorySecrets>()
         .AddSingleton<CertificateFactory>()
         .AddSingleton<IClusterRuns>(Runs)
-        .AddWorkflowRuntime(new RuntimeOptions { DatabasePath = Path.Combine(folder.FullName, "masterplan.db"), MaxConcurrency = 4, InheritedInput = ClusterScope.InheritedInput })
+        .AddWorkflowRuntime(new RuntimeOptions { DatabasePath = Path.Combine(folder.FullName, "masterplan.db"), MaxConcurrency = 4, Frames = Safeguards.FramesOf, InheritedInput = ClusterScope.InheritedInput })
         .AddTables<ClusterDatabase>()
         .AddActivities(typeof(LaunchCoreOsNode).Assembly)
         .AddActivities(typeof(TestHost).Assembly)

@@ -16,7 +16,7 @@ public sealed class BlockedRunTests
     public async Task The_command_line_says_to_cancel_the_run_and_that_frees_the_cluster()
     {
         await using var stage = new Stage();
-        var run = await BlockAsync(stage, "UncordonNode");
+        var run = await BlockAsync(stage, "WaitForNodesReady");
 
         (await stage.RunAsync("runs", "show", run)).ShouldSucceed().Summary["blocked"].ShouldContain("'Masterplan.Removed' is unknown");
         var rejoined = (await stage.RunAsync("upgrade", "demo", "--to", "v1.37.1")).ShouldExitWith(3);
@@ -35,7 +35,7 @@ public sealed class BlockedRunTests
     public async Task The_command_line_cancels_a_child_and_follows_its_parent()
     {
         await using var stage = new Stage();
-        var run = await BlockAsync(stage, "UncordonNode");
+        var run = await BlockAsync(stage, "WaitForNodesReady");
         await using var records = stage.Records;
         var tree = await records.TreeAsync(run);
         var child = tree.Single(one => one is { DefinitionId: "node-upgrade", FinishedAt: null }).Id;

@@ -14,7 +14,7 @@ public sealed class EditedWorkflowTests
         {
             var document = (await records.Definitions.FindAsync("cluster-upgrade", cancellationToken: TestContext.Current.CancellationToken))!.Document;
             var connections = document["root"]!["connections"]!.AsArray();
-            connections.Remove(connections.Single(one => (string?)one!["source"]!["activity"] == "TakeLock"));
+            connections.Remove(connections.Single(one => (string?)one!["source"]!["activity"] == "Plan"));
             await records.Definitions.ImportAsync(document.ToJsonString(), TestContext.Current.CancellationToken);
         }
 

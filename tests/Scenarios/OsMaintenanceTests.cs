@@ -136,7 +136,7 @@ public sealed class OsMaintenanceTests
             return null;
         var run = held.Owner.Split('/')[0];
         foreach (var instance in await records.TreeAsync(run))
-            if ((await records.Instances.ExecutionsAsync(instance.Id)).Any(step => step.ActivityId == "Drain" && step.CompletedAt is not null))
+            if ((await records.Instances.ExecutionsAsync(instance.Id)).Any(step => step.ActivityId == "Turn.Drain" && step.CompletedAt is not null))
                 return run;
         return null;
     }

@@ -9,6 +9,9 @@ namespace Masterplan.Activities.Records;
     DisplayName = "Take disruption lock")]
 public sealed class AcquireDisruptionLock : ClusterActivity, IUnplanned, ISafeguard
 {
+    /// <summary>A frame gives its own step the purpose in this property.</summary>
+    internal const string PurposeKey = "LockPurpose";
+
     [Required]
     [Input(DisplayName = "Purpose", Description = "What the lock is held for, shown to those who wait.")]
     public Input<string> Purpose { get; set; } = default!;
@@ -21,7 +24,8 @@ public sealed class AcquireDisruptionLock : ClusterActivity, IUnplanned, ISafegu
         if (isFirstOfRun && await scope.SupersedeAsync() is { } cancelling)
             return cancelling;
 
-        var holding = await scope.TakeLockAsync(scope.Run, scope.Context.Get(Purpose) ?? "");
+        var ofFrame = scope.Context.ParentActivityExecutionContext?.GetProperty<string>(PurposeKey);
+        var holding = await scope.TakeLockAsync(scope.Run, ofFrame ?? scope.Context.Get(Purpose) ?? "");
         if (holding.Owner == scope.Run)
             return Progress.Done;
 

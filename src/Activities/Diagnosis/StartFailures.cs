@@ -8,6 +8,7 @@ using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Runbooks;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 
@@ -55,7 +56,8 @@ internal sealed class StartFailures(ClusterRegistry registry) : IWaitDiagnosis
     private static bool IsDiagnosed(ActivityExecutionContext context) => context.Activity
         is ConfigureNode or PushManifest or InstallAddOns or JoinEtcd
         or WaitForNode or WaitForEtcdQuorum or WaitForApiServer or WaitForControlPlane or WaitForNodesReady
-        or DrainAndUpgradeNode or RebootNode or RelaxWebhooks or UpgradePreflight;
+        or DrainAndUpgradeNode or RebootNode or RelaxWebhooks or UpgradePreflight
+        or BeginNodeTurn or WaitForNodeReturn;
 
     /// <summary>The nodes that the wait names. Without a name, the control plane is missing.</summary>
     private static IEnumerable<string> Suspects(ClusterPlan plan, string waiting)
@@ -81,7 +83,7 @@ internal sealed class StartFailures(ClusterRegistry registry) : IWaitDiagnosis
             var units = await UnitsAsync(scope, node, [.. desired.Units.Select(unit => unit.Name)]);
             var pods = await PodsAsync(scope, node, desired.StaticPods);
             List<string> found = [.. units, .. pods];
-            if (found.Count == 0 && scope.Context.Activity is WaitForNodesReady)
+            if (found.Count == 0 && scope.Context.Activity is WaitForNodesReady or WaitForNodeReturn)
                 found.Add(await JournalAsync(scope, node, NodeUnits.Kubelet, hasEnded: false));
 
             return [.. found.Where(text => text.Length > 0).Distinct()];

@@ -18,7 +18,7 @@ public sealed class UncordonNode : NodeActivity, IPreviewed, IOnlyChanges, IMayF
     public Output<string> Error { get; set; } = default!;
 
     /// <summary>The cordon of another run stays too.</summary>
-    internal bool OnlyOwn { get; init; }
+    internal bool OnlyOwn { get; set; }
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {

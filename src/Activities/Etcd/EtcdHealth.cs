@@ -177,12 +177,18 @@ public sealed class WaitForEtcdQuorum : ClusterActivity, IPreviewed, ISafeguard
     {
         var cluster = Nodes.Files.EtcdCluster.Parse(scope.Context.Get(EtcdCluster) ?? "");
         var except = scope.OptionalNode(Except) is { Length: > 0 } name ? name : null;
+        return await JudgeAsync(scope, cluster, scope.Context.Get(AllMembers), except);
+    }
+
+    internal static async Task<Progress> JudgeAsync(
+        ClusterScope scope, EtcdCluster cluster, bool needsAll, string? except)
+    {
         if (except is not null && await LostMasters.JudgeReplacementAsync(scope, cluster, except) is { } verdict)
             return verdict;
 
         var health = await EtcdObserver.ObserveAsync(scope, cluster, except: except);
         scope.Context.JournalData["Members"] = health.Summary;
-        return (scope.Context.Get(AllMembers) ? health.AllHealthy : health.HasQuorum)
+        return (needsAll ? health.AllHealthy : health.HasQuorum)
             ? Progress.Done
             : Progress.NotYet($"{cluster.Id}-etcd: {health.Summary}");
     }

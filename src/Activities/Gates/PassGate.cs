@@ -12,22 +12,23 @@ namespace Masterplan.Activities.Gates;
     DisplayName = "Pass gate")]
 public sealed class PassGate : ClusterActivity, IUnplanned, ISafeguard
 {
+    private const string SinceKey = "NewNodesSince";
+
     [Input(DisplayName = "Nodes", Description = "The changed nodes. Empty tests the whole cluster and its add-ons.")]
     public Input<List<string>> Nodes { get; set; } = new(new List<string>());
+
+    /// <summary>Tests the nodes that have joined since the step's owner began.</summary>
+    internal bool OfNewNodes { get; init; }
+
+    internal static void CountNewNodesFromNow(ActivityExecutionContext owner) =>
+        owner.SetProperty(SinceKey, owner.GetRequiredService<TimeProvider>().GetUtcNow());
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         if (Spent(scope.Context) == TimeSpan.Zero && !await Gate.AppliesAsync(scope))
             return Progress.Skipped;
 
-        // A node whose launch was skipped has nothing to test. The goal of the run names it.
-        var named = scope.NodesNamed(Nodes);
-        if (named.Count == 0 && Turn.NodeOf(scope.Context) is { } current)
-            named = [current];
-
-        var configured = (await scope.NodesAsync()).Where(row => row.ConfiguredAt is not null).Select(row => row.Name);
-        var nodes = named.Intersect(configured).ToList();
-        if (named.Count > 0 && nodes.Count == 0)
+        if (await ChooseAsync(scope) is not { } nodes)
             return Progress.Skipped;
 
         var verdict = await new GateLook(scope, nodes).JudgeAsync();
@@ -44,6 +45,25 @@ public sealed class PassGate : ClusterActivity, IUnplanned, ISafeguard
             await CutOffWorkers.ReleaseAsync(scope, [.. baseline.Cordoned.Intersect(nodes)]);
 
         return Progress.Done;
+    }
+
+    /// <summary>Empty for the whole cluster, and null if there is nothing to test.</summary>
+    private async Task<List<string>?> ChooseAsync(ClusterScope scope)
+    {
+        var named = scope.NodesNamed(Nodes);
+        if (named.Count == 0 && Turn.NodeOf(scope.Context) is { } current)
+            named = [scope.Plan.FindNode($"{scope.Cluster}-{current}")?.Name ?? current];
+        if (named.Count == 0 && !OfNewNodes)
+            return [];
+
+        // A node whose launch was skipped has nothing to test. The goal of the run names it.
+        var configured = (await scope.NodesAsync()).Where(row => row.ConfiguredAt is not null);
+        List<string> nodes = [.. configured.Where(IsMeant).Select(row => row.Name)];
+        return nodes.Count == 0 ? null : nodes;
+
+        bool IsMeant(NodeRow row) => OfNewNodes
+            ? row.ConfiguredAt >= scope.Context.ParentActivityExecutionContext!.GetProperty<DateTimeOffset>(SinceKey)
+            : named.Contains(row.Name);
     }
 
     private async Task<Progress> FailAsync(ClusterScope scope, List<string> nodes, string failure)

@@ -18,9 +18,10 @@ internal sealed class MasterChange(ClusterScope scope, string name)
     public async Task<bool> HasTurnAsync() =>
         (await scope.DisruptionLock.FindAsync(scope.Cluster, scope.CancellationToken))?.Owner == Turn;
 
-    /// <summary>For steps that run side by side, in a run that does not hold the disruption lock itself.</summary>
+    /// <summary>For steps that run side by side. The first one takes the disruption lock over from its run.</summary>
     public async Task<Progress?> TakeTurnAsync(string purpose)
     {
+        await scope.DisruptionLock.ReleaseAsync(scope.Cluster, scope.Run, scope.CancellationToken);
         var holding = await scope.TakeLockAsync(Turn, purpose);
         if (holding.Owner == Turn)
             return null;

@@ -38,4 +38,13 @@ public static class WorkflowIds
     internal const string SelftestTeardown = "selftest-teardown";
     internal const string FirstMaster = "bootstrap-first-master";
     internal const string Health = "cluster-health";
+    internal const string CloudResources = "bootstrap-cloud-resources";
+    internal const string KeyRotation = "encryption-key-rotation";
+    internal const string MasterWithdraw = "master-withdraw";
+    internal const string NodeRemove = "node-remove";
+    internal const string NodeRotation = "rotation-node";
+    internal const string NodeUpgrade = "node-upgrade";
+    internal const string RecoveryMasters = "recovery-masters";
+    internal const string SparesLaunch = "spares-launch";
+    internal const string UpgradePrepare = "upgrade-prepare";
 }

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Masterplan.Activities.Drains;
+using Masterplan.Activities.Frames;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
@@ -12,19 +13,16 @@ namespace Masterplan.Activities.Runbooks;
     "Runs its body for one node after another. It takes the disruption lock, drains the node, "
     + "and continues only after the node has passed the gate. With 'Only read', it asks all nodes in parallel instead.",
     DisplayName = "For each node")]
-public sealed class ForEachNode : NodeSelection, IComposite, IPreviewed
+public sealed class ForEachNode : NodeSelection, IComposite, INodeLoop, IPreviewed
 {
     private const int MostReadAtOnce = 20;
 
-    private readonly NodeTurn _turn = new() { Id = "Turn" };
-    private readonly ReleaseDisruptionLock _release = new() { Id = "Release" };
+    /// <summary>Elsa's Break sets it.</summary>
+    private const string IsBreakingKey = "IsBreaking";
 
-    private readonly SpreadAddOns _spread = new()
-    {
-        Id = "Spread",
-        MayFail = new(true),
-        Deadline = new(TimeSpan.FromMinutes(3)),
-    };
+    private readonly NodeTurn _turn = NodeTurn.ForLoop();
+    private readonly SpreadAddOns _spread = OperationFrame.SpreadStep();
+    private readonly ReleaseDisruptionLock _release = new() { Id = "Release" };
 
     [Input(DisplayName = "Only read", Order = -8.6f, DefaultValue = false,
         Description = "For a body that changes nothing: no lock, drain or gate, and up to 20 nodes at a time.")]
@@ -58,6 +56,30 @@ public sealed class ForEachNode : NodeSelection, IComposite, IPreviewed
     ValueTask IComposite.ScheduleAsync(ActivityExecutionContext context) => EndAsync(context);
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
+
+    string INodeLoop.TakeNode(ActivityExecutionContext turn)
+    {
+        var loop = LoopOf(turn);
+        (loop with { Starting = loop.Starting[1..] }).Store(turn.ParentActivityExecutionContext!);
+        return loop.Starting[0];
+    }
+
+    TurnRules INodeLoop.RulesOf(ActivityExecutionContext turn)
+    {
+        var drains = LoopOf(turn).Drains;
+        return new(Turn.OfRunbook, "work on each node") { Drains = drains, Uncordons = drains };
+    }
+
+    bool INodeLoop.ContinuesPastFailure(ActivityExecutionContext turn) =>
+        LoopOf(turn).MayFail.Contains(turn.GetProperty<string>(Turn.NodeKey)!);
+
+    void INodeLoop.NoteEnd(ActivityExecutionContext turn, ActivityExecutionContext body)
+    {
+        if (turn.GetProperty<bool>(IsBreakingKey))
+            (LoopOf(turn) with { Batches = [] }).Store(turn.ParentActivityExecutionContext!);
+
+        NodeResult.Store(turn, turn.GetProperty<string>(Turn.NodeKey)!, body.GetFailure());
+    }
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
@@ -98,6 +120,9 @@ public sealed class ForEachNode : NodeSelection, IComposite, IPreviewed
         foreach (var _ in batch)
             await context.ScheduleActivityAsync(_turn, OnTurnCompletedAsync);
     }
+
+    private static NodeLoop LoopOf(ActivityExecutionContext turn) =>
+        NodeLoop.Of(turn.ParentActivityExecutionContext!)!;
 
     private static NodeLoop ReadingLoop(ActivityExecutionContext context, List<PlannedNode> nodes)
     {

@@ -58,6 +58,8 @@ public sealed class ClusterScope
         ActivityExecutionContext parent, IEnumerable<string> declared, IEnumerable<string> given)
     {
         var inherited = new Dictionary<string, string>();
+        if (Turn.AroundOrCalling(parent) is { } turn && !ReadingTurn.Surrounds(parent))
+            inherited[Turn.CallerInput] = turn;
         if (!declared.Any(name => name is "Run" or "Spec") || given.Contains("Cluster"))
             return inherited;
 

@@ -1,12 +1,29 @@
 namespace Masterplan.Activities.Steps;
 
-/// <summary>Inside 'For each node', steps work on its cluster and its current node by default.</summary>
+/// <summary>Inside a node's turn, steps work on that node and its cluster by default.</summary>
 internal static class Turn
 {
     /// <summary>Our runtime copies this property into the journal of every step below its owner.</summary>
     public const string NodeKey = "ForNode";
 
     public const string ClusterKey = "ForCluster";
+
+    public const string ReasonKey = "ForReason";
+
+    /// <summary>The workflows that a turn calls, directly or not, get its node as this input.</summary>
+    public const string CallerInput = "InTurnOf";
+
+    public const string OfRunbook = "runbook";
+
+    /// <summary>The turns of release 0.4.0 have no reason, and all belong to runbooks.</summary>
+    public static string ReasonOf(ActivityExecutionContext context) => Find(context, ReasonKey) ?? OfRunbook;
+
+    /// <summary>The node of the turn around this step, or around the call of its workflow.</summary>
+    public static string? AroundOrCalling(ActivityExecutionContext context)
+    {
+        context.TryGetWorkflowInput<string>(CallerInput, out var calling);
+        return NodeOf(context) ?? calling;
+    }
 
     public static string? NodeOf(ActivityExecutionContext context) => Find(context, NodeKey);
 

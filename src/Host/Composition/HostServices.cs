@@ -2,6 +2,7 @@ using Masterplan.Activities.Apply;
 using Masterplan.Activities.Backups;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Composition;
+using Masterplan.Activities.Frames;
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
@@ -96,6 +97,7 @@ internal static class HostServices
             IsExclusive = !settings.IsShared,
             FaultOnIncident = true,
             InheritedInput = ClusterScope.InheritedInput,
+            Frames = Safeguards.FramesOf,
             NamingInput = "Node",
             PublishingCheck = ClusterSource.Check,
             DocumentCheck = RunbookChecks.Of,

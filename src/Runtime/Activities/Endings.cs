@@ -16,7 +16,8 @@ public sealed class Complete : Activity, ITerminal
         var outcomes = Values.Items(context.Get(Outcomes)).Select(outcome => outcome?.ToString() ?? "").Where(outcome => outcome.Length > 0)
             .ToArray();
         await context.CompleteActivityAsync();
-        await context.WorkflowContext.CompleteActivityAsync(outcomes.Length == 0 ? null : new Outcomes(outcomes));
+        if (!await FramedDrawing.TryEndAsync(context, context.WorkflowContext))
+            await context.WorkflowContext.CompleteActivityAsync(outcomes.Length == 0 ? null : new Outcomes(outcomes));
     }
 }
 
@@ -26,7 +27,8 @@ public sealed class Finish : Activity, ITerminal
     protected override async ValueTask ExecuteAsync(ActivityExecutionContext context)
     {
         await context.CompleteActivityAsync();
-        context.WorkflowExecutionContext.FinishReason = FinishReason.Finished;
+        if (!await FramedDrawing.TryEndAsync(context, context.WorkflowExecutionContext.RootContext))
+            context.WorkflowExecutionContext.FinishReason = FinishReason.Finished;
     }
 }
 
@@ -45,4 +47,20 @@ public sealed class Fault : Activity
         throw new FaultException(
             context.Get(Code) ?? "0", context.Get(Category) ?? "General", context.Get(FaultType) ?? "System",
             new HttpValues(context, secrets: null).Text(Message));
+}
+
+/// <summary>A step can end its drawing, but not the frame around it.</summary>
+file static class FramedDrawing
+{
+    /// <summary>False if the workflow has no frame.</summary>
+    public static async ValueTask<bool> TryEndAsync(
+        ActivityExecutionContext step, ActivityExecutionContext workflow)
+    {
+        if (workflow.Activity is not Workflow { Frame: not null, Root: var root })
+            return false;
+
+        if (step.FindParent(parent => parent.Activity == root) is { } drawing)
+            await drawing.CompleteActivityAsync();
+        return true;
+    }
 }

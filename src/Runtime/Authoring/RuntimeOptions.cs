@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace Masterplan.Runtime.Authoring;
 
 public sealed record RuntimeOptions
@@ -47,6 +49,9 @@ public sealed record RuntimeOptions
     public Func<Type, bool> SuspendsWith { get; init; } = _ => false;
 
     public InheritedInput? InheritedInput { get; init; }
+
+    /// <summary>Creates the frames of a definition, the innermost first.</summary>
+    public Func<JsonObject, IEnumerable<IFrame>> Frames { get; init; } = _ => [];
 
     /// <summary>Applies when a version is published. Versions that are published already stay usable.</summary>
     public StepCheck? PublishingCheck { get; init; }

@@ -14,6 +14,9 @@ public sealed class Workflow : Activity, IVariableContainer
 
     public ICollection<Variable> Variables { get; set; } = [];
 
+    /// <summary>The outermost frame around the root.</summary>
+    internal Activity? Frame { get; set; }
+
     internal IReadOnlyList<ArgumentDefinition> Inputs { get; set; } = [];
 
     internal IReadOnlyList<ArgumentDefinition> Outputs { get; set; } = [];
@@ -30,7 +33,7 @@ public sealed class Workflow : Activity, IVariableContainer
     }
 
     protected override ValueTask ExecuteAsync(ActivityExecutionContext context) =>
-        context.ScheduleOrCompleteAsync(Root, OnRootCompletedAsync);
+        context.ScheduleOrCompleteAsync(Frame ?? Root, OnRootCompletedAsync);
 
     private static ValueTask OnTimeLimitAsync(ActivityExecutionContext root)
     {
@@ -42,8 +45,15 @@ public sealed class Workflow : Activity, IVariableContainer
         throw new RunTimedOutException(root.GetProperty<TimeSpan>(LimitKey));
     }
 
-    private static ValueTask OnRootCompletedAsync(ActivityCompletedContext context) =>
-        context.TargetContext.CompleteActivityAsync(context.Result);
+    private ValueTask OnRootCompletedAsync(ActivityCompletedContext completed)
+    {
+        var context = completed.TargetContext;
+        if (Frame is null || completed.ChildContext.Activity != Root)
+            return context.CompleteActivityAsync(completed.Result);
+
+        context.WorkflowExecutionContext.SetProperty(IFrame.IsLateKey, true);
+        return context.ScheduleOrCompleteAsync(Frame, OnRootCompletedAsync);
+    }
 }
 
 internal sealed record ArgumentDefinition(string Name, Type Type, object? DefaultValue = null);

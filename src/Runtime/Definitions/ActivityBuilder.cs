@@ -56,17 +56,23 @@ internal sealed class ActivityBuilder(DefinitionReader reader, DefinitionScope s
         return Build(node, path);
     }
 
+    /// <summary>Adds a step that no definition contains.</summary>
+    public void AddOwnStep(ActivityNode owner, Activity step, string path)
+    {
+        step.NodeId = $"{owner.NodeId}:{step.Id}";
+        Scope.TakeId(step.Id, path);
+
+        var node = new ActivityNode(step, ActivityDescriptors.Of(step.GetType()), owner);
+        owner.Children.Add(node);
+        AddOwnSteps(node, path);
+    }
+
     private void AddOwnSteps(ActivityNode owner, string path)
     {
         foreach (var step in (owner.Activity as IComposite)?.Steps ?? [])
         {
             step.Id = $"{owner.Activity.Id}.{step.Id}";
-            step.NodeId = $"{owner.NodeId}:{step.Id}";
-            Scope.TakeId(step.Id, path);
-
-            var node = new ActivityNode(step, ActivityDescriptors.Of(step.GetType()), owner);
-            owner.Children.Add(node);
-            AddOwnSteps(node, path);
+            AddOwnStep(owner, step, path);
         }
     }
 

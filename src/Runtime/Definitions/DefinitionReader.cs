@@ -4,7 +4,8 @@ using Masterplan.Runtime.Definitions.Expressions;
 
 namespace Masterplan.Runtime.Definitions;
 
-internal sealed class DefinitionReader(IActivityRegistry registry, WorkflowActivities workflows, ExpressionChecker expressions)
+internal sealed class DefinitionReader(
+    IActivityRegistry registry, WorkflowActivities workflows, ExpressionChecker expressions, RuntimeOptions runtime)
 {
     private static readonly JsonDocumentOptions Lenient = new(
         )
@@ -16,7 +17,7 @@ internal sealed class DefinitionReader(IActivityRegistry registry, WorkflowActiv
 
     /// <summary>A reader for definitions that are published together, and may embed each other.</summary>
     public DefinitionReader With(IEnumerable<JsonObject> staged) =>
-        new(registry, workflows.With(staged), expressions);
+        new(registry, workflows.With(staged), expressions, runtime);
 
     public static JsonObject Parse(string json, string name)
     {
@@ -73,7 +74,33 @@ internal sealed class DefinitionReader(IActivityRegistry registry, WorkflowActiv
             workflow.Root = builder.BuildBelow(root, document["root"], "root");
         if (scope.Faults.Count > 0)
             return (null, scope.Faults);
+        AddFrames(root, document);
         return (new WorkflowGraph(root, RecordsOutputs(document) || scope.UsedRecordOutputs), []);
+    }
+
+    /// <summary>A frame's node lies beside the root's, because stored runs refer to the paths of the nodes.</summary>
+    private void AddFrames(ActivityNode node, JsonObject document)
+    {
+        var workflow = (Workflow)node.Activity;
+        foreach (var frame in runtime.Frames(document))
+        {
+            var unreachable = UnreachableSteps.IdsIn(document);
+            frame.Drawn = [.. TypesFrom(node.Children[0], unreachable)];
+            frame.Body = workflow.Frame ?? workflow.Root;
+            workflow.Frame = (Activity)frame;
+
+            // The drawing may use the same ids.
+            new ActivityBuilder(this, new(expressions)).AddOwnStep(node, workflow.Frame, "root");
+        }
+    }
+
+    private static IEnumerable<string> TypesFrom(ActivityNode node, HashSet<string> unreachable)
+    {
+        if (node.Activity is IComposite || unreachable.Contains(node.Activity.Id))
+            return [];
+
+        var below = node.Children.SelectMany(child => TypesFrom(child, unreachable));
+        return below.Prepend(node.Activity.Type);
     }
 
     private static bool RecordsOutputs(JsonObject document) =>
@@ -99,6 +126,8 @@ internal sealed class DefinitionReader(IActivityRegistry registry, WorkflowActiv
         scope.Enter(workflow.Variables.ToList());
         if (document["root"] is { } root)
             workflow.Root = new ActivityBuilder(this, scope).BuildBelow(node, root, "root");
+        if (workflow.Root is not null)
+            AddFrames(node, document);
         outer.UsedRecordOutputs |= scope.UsedRecordOutputs;
         foreach (var fault in scope.Faults)
             outer.Fault(path, $"In the workflow '{workflow.DefinitionId}' that is used here: {fault}");

@@ -3,7 +3,13 @@ namespace Masterplan.Runtime.Definitions;
 /// <summary>Unreachable steps are allowed, but rarely intended.</summary>
 public static class UnreachableSteps
 {
-    public static IReadOnlyList<string> Find(JsonObject definition) => [.. Below(definition["root"]).SelectMany(Unreachable)];
+    public static IReadOnlyList<string> Find(JsonObject definition) =>
+        [.. In(definition).Select(activity => StepNames.Of(activity))];
+
+    internal static HashSet<string> IdsIn(JsonObject definition) => [.. In(definition).Select(Id)];
+
+    private static IEnumerable<JsonObject> In(JsonObject definition) =>
+        Below(definition["root"]).SelectMany(Unreachable);
 
     private static IEnumerable<JsonObject> Below(JsonNode? node) => node switch
     {
@@ -14,7 +20,7 @@ public static class UnreachableSteps
         _ => [],
     };
 
-    private static IEnumerable<string> Unreachable(JsonObject chart)
+    private static IEnumerable<JsonObject> Unreachable(JsonObject chart)
     {
         var activities = chart["activities"]!.AsArray().OfType<JsonObject>().ToList();
         var lines = chart["connections"]!.AsArray().OfType<JsonObject>()
@@ -26,7 +32,7 @@ public static class UnreachableSteps
             if (reached.Add(id))
                 foreach (var next in lines[id])
                     pending.Enqueue(next);
-        return activities.Where(activity => !reached.Contains(Id(activity))).Select(activity => StepNames.Of(activity));
+        return activities.Where(activity => !reached.Contains(Id(activity)));
     }
 
     /// <summary>

@@ -125,7 +125,7 @@ public sealed class ClusterRequestsTests : IAsyncLifetime
         using (var events = server.Services.GetRequiredService<IRunEvents>().Subscribe())
         {
             await server.Services.GetRequiredService<IWorkflowRuntime>().StartAsync(new("nightly"), Token);
-            (await events.ReadAllAsync(Token).FirstAsync(happened => happened.ActivityId == "TakeLock", Token)).ShouldNotBeNull();
+            (await events.ReadAllAsync(Token).FirstAsync(happened => happened.ActivityId == "Operation.BriefLock", Token)).ShouldNotBeNull();
         }
 
         var runs = server.Services.GetRequiredService<ActiveRuns>();

@@ -18,7 +18,8 @@ public sealed class GoalEventsTests
     [Fact]
     public async Task A_replacement_without_the_checks_of_its_successor_is_found()
     {
-        var careless = Simulating.Shipped("node-remove").Without("CheckSuccessor").Without("CheckAgain");
+        Simulating.Shipped("master-replace").Without("Turn.Successor");
+        var careless = Simulating.Shipped("node-remove").Without("CheckAgain");
 
         var outcome = await Simulating.PlayAsync(Script.Of(masters: 3, "master-replace quota@1"), careless);
 

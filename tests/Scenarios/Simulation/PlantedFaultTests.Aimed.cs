@@ -32,7 +32,7 @@ public sealed partial class PlantedFaultTests
     [Fact]
     [Trait(Breaks, "workloads")]
     public Task Reboot_without_a_drain_is_found() => ShouldBreakAsync(
-        "stopped without a drain", Named("a blocked reboot"), Hazard.None, Without("node-reboot", "Drain"));
+        "stopped without a drain", Named("a blocked reboot"), Hazard.None, Without("node-reboot", "Turn.Drain"));
 
     [Fact]
     [Trait("Length", "long")]
@@ -50,14 +50,14 @@ public sealed partial class PlantedFaultTests
     [Trait("Length", "long")]
     [Trait(Breaks, "gate")]
     public Task Reboot_without_a_gate_is_found() => ShouldBreakAsync(
-        "are cut off", Named("a blocked reboot"), BadChange.OfWorker, Without("node-reboot", "Gate"));
+        "are cut off", Named("a blocked reboot"), BadChange.OfWorker, Without("node-reboot", "Turn.Gate"));
 
     [Fact]
     [Trait("Length", "long")]
     [Trait(Breaks, "lock")]
     public Task Removal_without_the_lock_is_found() => ShouldBreakAsync(
-        "held the lock", Named("a replaced worker"), HostHazards.HeldLock,
-        Without("node-remove", "HoldLock"));
+        "held the lock", Named("a removed worker"), HostHazards.HeldLock,
+        Without("worker-remove", "Operation.Lock"));
 
     [Fact]
     [Trait("Length", "long")]
@@ -71,7 +71,7 @@ public sealed partial class PlantedFaultTests
     [Trait(Breaks, "quorum")]
     public Task Master_that_is_replaced_beside_a_stopped_member_is_found() => ShouldBreakAsync(
         "'demo-master-3'", Named("a replaced master"), EtcdHazards.AtStart[0],
-        Without("master-replace", "OthersInfraHealthy").Without("OthersEtcdHealthy"));
+        Without("master-replace", "Turn.Begin"));
 
     [Fact]
     [Trait("Length", "long")]
@@ -92,7 +92,7 @@ public sealed partial class PlantedFaultTests
     [Trait(Breaks, "success")]
     public Task Recovery_that_ends_before_its_master_works_is_found() => ShouldBreakAsync(
         "succeeded without", Named("a stopped master"), HostHazards.LateApiServer,
-        Without("recovery-masters", "ControlPlaneHealthy"));
+        Without("recovery-masters", "Operation.ControlPlane"));
 
     [Fact]
     [Trait("Length", "long")]

@@ -73,7 +73,7 @@ public sealed partial class PlantedFaultTests
     [Trait(Breaks, "recovery")]
     public Task Reboot_that_leaves_its_cordon_is_found() => ShouldBreakAsync(
         "suspended again and again", Only("os-update"),
-        Simulating.Shipped("node-reboot").Without("Uncordon"));
+        Simulating.Shipped("node-reboot").Without("Turn.Uncordon"));
 
     [Fact]
     [Trait(Breaks, "calendar")]
@@ -148,8 +148,8 @@ public sealed partial class PlantedFaultTests
                 ["type"] = $"Masterplan.{activity}",
                 ["node"] = new JsonObject { ["typeName"] = "String", ["expression"] = Literal($"demo-{node}") },
             };
-        upgrade.Step("SpreadAddOns").ReplaceWith(
-            new JsonObject { ["id"] = "SpreadAddOns", ["type"] = "Elsa.Sequence", ["activities"] = new JsonArray([.. lateDrains]) });
+        upgrade.Without("Operation.Spread").Step("End").ReplaceWith(
+            new JsonObject { ["id"] = "End", ["type"] = "Elsa.Sequence", ["activities"] = new JsonArray([.. lateDrains]) });
 
         return ShouldBreakAsync("all pods of CoreDNS", history with { Spec = twoWorkers }, upgrade);
     }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Masterplan.Activities.Frames;
 using Masterplan.Host.Commands;
 using Masterplan.Host.Elsa.Definitions.Files;
 using Masterplan.Host.Simulation;
@@ -25,9 +26,15 @@ internal static class Simulating
     public static JsonNode Step(this JsonNode workflow, string id) =>
         workflow["root"]!["activities"]!.AsArray().Single(step => $"{step!["id"]}" == id)!;
 
-    /// <summary>Connects the steps before it with the one after it.</summary>
+    /// <summary>Connects the steps before it with the one after it. The step of a frame is off for this test.</summary>
     public static JsonNode Without(this JsonNode workflow, string id)
     {
+        if (id.Contains('.'))
+        {
+            Safeguards.Mutated.Value = $"{workflow["definitionId"]}/{id}";
+            return workflow;
+        }
+
         var connections = workflow["root"]!["connections"]!.AsArray();
         var onward = connections.Single(one => $"{one!["source"]!["activity"]}" == id)!;
         connections.Remove(onward);

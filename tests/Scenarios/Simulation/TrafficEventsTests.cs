@@ -44,7 +44,7 @@ public sealed class TrafficEventsTests
     [Trait("Length", "long")]
     public async Task An_upgrade_without_its_gate_is_found()
     {
-        var outcome = await Simulating.PlayAsync(Script.Of(masters: 1, "cutting-upgrade"), Simulating.Shipped("node-upgrade").Without("Gate"));
+        var outcome = await Simulating.PlayAsync(Script.Of(masters: 1, "cutting-upgrade"), Simulating.Shipped("node-upgrade").Without("Turn.Gate"));
 
         outcome.Violation.ShouldNotBeNull(outcome.Told()).Promise.ShouldBe(Promise.Gate, outcome.Told());
     }

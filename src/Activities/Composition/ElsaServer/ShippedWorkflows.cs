@@ -2,6 +2,7 @@ using Elsa.Workflows.Management.Mappers;
 using Elsa.Workflows.Management.Materializers;
 using Elsa.Workflows.Management.Models;
 using Elsa.Workflows.Runtime;
+using Masterplan.Activities.Frames;
 
 namespace Masterplan.Activities.Composition.ElsaServer;
 
@@ -17,8 +18,29 @@ internal sealed class ShippedWorkflows(IActivitySerializer serializer, WorkflowD
         return new(assembly.GetManifestResourceNames().Where(name => name.StartsWith(Folder, StringComparison.Ordinal)).Select(name =>
         {
             using var reader = new StreamReader(assembly.GetManifestResourceStream(name)!);
-            return Read(reader.ReadToEnd());
+            return Read(Framed(reader.ReadToEnd()));
         }).ToList());
+    }
+
+    /// <summary>Elsa runs only what a definition contains, so the frames become its root.</summary>
+    private static string Framed(string json)
+    {
+        var document = JsonNode.Parse(json)!;
+        var types = document["root"]!["activities"]!.AsArray().Select(step => $"{step!["type"]}").ToList();
+        foreach (var frame in Safeguards.FramesOf(document.AsObject()))
+        {
+            document["root"] = new JsonObject
+            {
+                ["id"] = frame.Id,
+                ["type"] = frame.Type,
+                ["version"] = 1,
+                ["around"] = frame.Around,
+                ["drawn"] = JsonSerializer.SerializeToNode(types),
+                ["body"] = document["root"]!.DeepClone(),
+            };
+        }
+
+        return document.ToJsonString();
     }
 
     private MaterializedWorkflow Read(string json) =>

@@ -12,7 +12,7 @@ namespace Masterplan.Host.Clusters.Certificates;
 
 internal sealed class KeyRotationOperation : Operation
 {
-    public override string Id => "encryption-key-rotation";
+    public override string Id => WorkflowIds.KeyRotation;
 
     public override string Command => "certificates";
 

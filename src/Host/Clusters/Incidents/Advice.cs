@@ -224,6 +224,8 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
         [nameof(DrainNode)] = Drain,
         [nameof(DrainAndUpgradeNode)] = Drain,
         [nameof(WaitForControlPlane)] = Members,
+        [nameof(Activities.Runbooks.BeginNodeTurn)] = Members,
+        [nameof(Activities.Runbooks.WaitForNodeReturn)] = NodeOrService,
         [nameof(WaitForApiServer)] = NodeOrService,
         [nameof(WaitForNodesReady)] = NodeOrService,
         [nameof(NextNodeToReboot)] = new(

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Frames;
 using Masterplan.Activities.Runbooks;
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Clusters.Operations;
@@ -162,7 +163,9 @@ internal sealed record RunStep
             "FlowSwitch", "If", "Switch", "For", "ForEach", "ParallelForEach", "Parallel", "While", "Break", "HttpEndpoint", "Cron",
             "Timer", "StartAt", "Event", "ExecuteWorkflow", "DispatchWorkflow", "BulkDispatchWorkflows", "SetName", "SetVariable",
             "Correlate",
-        }.Select(name => $"Elsa.{name}").Append($"Masterplan.{nameof(NodeTurn)}"),
+        }.Select(name => $"Elsa.{name}")
+            .Append($"Masterplan.{nameof(NodeTurn)}")
+            .Append($"Masterplan.{nameof(OperationFrame)}"),
         StringComparer.Ordinal);
 
     public static bool IsStep(string activityType) => !Structure.Contains(activityType);

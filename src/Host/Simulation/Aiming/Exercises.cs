@@ -20,11 +20,7 @@ internal static class Exercises
     private const string BootstrapJoinWorkers = "bootstrap-join-workers";
     private const string MasterConfigure = "master-configure";
     private const string MasterUpdateNodes = "master-update-nodes";
-    private const string MasterWait = "master-wait";
-    private const string NodeRemove = "node-remove";
-    private const string NodeUpgrade = "node-upgrade";
     private const string PatchInstall = "patch-install";
-    private const string RecoveryMasters = "recovery-masters";
     private const string RenewalAddOns = "renewal-add-ons";
     private const string RepairRestart = "repair-restart";
     private const string RollbackNodes = "rollback-nodes";
@@ -34,7 +30,7 @@ internal static class Exercises
     public static Exercise Bootstrap { get; } = new(
         "a bootstrap",
         [
-            WorkflowIds.Bootstrap, "bootstrap-cloud-resources", WorkflowIds.FirstMaster,
+            WorkflowIds.Bootstrap, WorkflowIds.CloudResources, WorkflowIds.FirstMaster,
             "bootstrap-control-plane", "bootstrap-launch-workers", BootstrapJoinWorkers,
             BootstrapAddOns, BootstrapFinish, "node-launch", MasterConfigure, "worker-configure",
         ],
@@ -56,7 +52,7 @@ internal static class Exercises
 
     private static Exercise[] OfWorkers =>
     [
-        new("reboots", [WorkflowIds.Maintenance, WorkflowIds.NodeReboot, MasterWait], Event("maintenance"))
+        new("reboots", [WorkflowIds.Maintenance, WorkflowIds.NodeReboot], Event("maintenance"))
         {
             Masters = 3,
             Hazards =
@@ -70,12 +66,12 @@ internal static class Exercises
         {
             Missed = Shortfalls.NotRebooted,
         },
-        new("a replaced worker", [WorkflowIds.WorkerReplace, NodeRemove],
+        new("a replaced worker", [WorkflowIds.WorkerReplace, WorkflowIds.NodeRemove],
             OnLastWorker("worker-replace NAME"))
         {
             Masters = 3,
             Adjust = WithIngress,
-            Hazards = [BadChange.OfWorker, HeldLock, NoQuota],
+            Hazards = [BadChange.OfWorker, HeldLock, NoQuota, EtcdHazards.AtLastChange],
             Missed = Shortfalls.Unfurnished,
         },
         new("a new worker", [WorkflowIds.WorkerAdd], AddWorkerAsync)
@@ -85,7 +81,7 @@ internal static class Exercises
             Hazards = [BadChange.OfWorker, EtcdHazards.AtLastChange],
             Missed = Shortfalls.Unfurnished,
         },
-        new("a removed worker", [WorkflowIds.WorkerRemove, NodeRemove],
+        new("a removed worker", [WorkflowIds.WorkerRemove, WorkflowIds.NodeRemove],
             OnLastWorker("worker-remove NAME --node"))
         {
             Masters = 3,
@@ -116,7 +112,7 @@ internal static class Exercises
 
     private static Exercise[] OfVersions =>
     [
-        new("an upgrade", [WorkflowIds.Upgrade, "upgrade-prepare", UpgradeWorkers, NodeUpgrade],
+        new("an upgrade", [WorkflowIds.Upgrade, WorkflowIds.UpgradePrepare, UpgradeWorkers, WorkflowIds.NodeUpgrade],
             Upgrade(""))
         {
             Masters = 3,
@@ -127,13 +123,13 @@ internal static class Exercises
                 .. EtcdHazards.BetweenMasters,
             ],
         },
-        new("an upgrade that restarts etcd", [NodeUpgrade], Upgrade(""))
+        new("an upgrade that restarts etcd", [WorkflowIds.NodeUpgrade], Upgrade(""))
         {
             Masters = 3,
             PrepareAsync = EtcdHazards.ExposeManifestsAsync,
             Hazards = EtcdHazards.BetweenMasters,
         },
-        new("an upgrade with a spare worker", [UpgradeWorkers, "spares-launch", "spares-delete"],
+        new("an upgrade with a spare worker", [UpgradeWorkers, WorkflowIds.SparesLaunch, "spares-delete"],
             Upgrade(""))
         {
             Adjust = WithSpare,
@@ -186,13 +182,13 @@ internal static class Exercises
     private static Exercise[] OfMasters =>
     [
         new("a replaced master",
-            [WorkflowIds.MasterReplace, MasterUpdateNodes, MasterWait, MasterConfigure],
+            [WorkflowIds.MasterReplace, MasterUpdateNodes, "master-wait", MasterConfigure],
             Command("master-replace NAME NAME-master-3"))
         {
             Masters = 3,
             Hazards = [.. EtcdHazards.AtStart, HeldLock, EtcdHazards.AtLastChange],
         },
-        new("fewer masters", [WorkflowIds.MasterRemove, "master-withdraw", MasterUpdateNodes],
+        new("fewer masters", [WorkflowIds.MasterRemove, WorkflowIds.MasterWithdraw, MasterUpdateNodes],
             Command("master-remove NAME --masters 1"))
         {
             Masters = 3,
@@ -208,8 +204,8 @@ internal static class Exercises
             Hazards = [HeldLock, Slowness],
             Missed = Shortfalls.NotRestored,
         },
-        new("a lost master", [WorkflowIds.Recovery, RecoveryMasters], Loss(masters: 1)) { Masters = 3 },
-        new("a stopped master", [WorkflowIds.Recovery, RecoveryMasters], RecoverStoppedMasterAsync)
+        new("a lost master", [WorkflowIds.Recovery, WorkflowIds.RecoveryMasters], Loss(masters: 1)) { Masters = 3 },
+        new("a stopped master", [WorkflowIds.Recovery, WorkflowIds.RecoveryMasters], RecoverStoppedMasterAsync)
         {
             Masters = 3,
             PrepareAsync = Command("backup NAME"),
@@ -281,7 +277,7 @@ internal static class Exercises
             Hazards = [EtcdHazards.AtLastChange],
         },
         new("a leak", [WorkflowIds.Rotation], OnLastWorker("rotate NAME --leak")),
-        new("a rotation", ["rotation-stage", "rotation-node"], RotateAsync)
+        new("a rotation", ["rotation-stage", WorkflowIds.NodeRotation], RotateAsync)
         {
             Masters = 3,
             Hazards = [BadChange.OfWorker],

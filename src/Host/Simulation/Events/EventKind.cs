@@ -18,6 +18,7 @@ internal sealed record EventKind(string Name, Func<Scene, Random, Task<string?>>
         .. WorstDayEvents.All,
         VolumeEvents.DataLost,
         .. UsersWorkflowEvents.All,
+        EditEvents.AbruptEnds,
         RunbookEvents.OnEachNode,
         ReadingEvents.Started,
         QueueEvents.Started,

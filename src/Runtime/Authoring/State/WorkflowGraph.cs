@@ -47,9 +47,10 @@ internal sealed class WorkflowGraph
     /// <summary>The workflow's activities, without those of embedded workflows.</summary>
     public IEnumerable<ActivityNode> OwnNodes => Below(Root).Prepend(Root);
 
-    /// <summary>Does not descend into embedded workflows.</summary>
-    public static IEnumerable<ActivityNode> Below(ActivityNode node) =>
-        node.Children.SelectMany(child => child.Activity is WorkflowDefinitionActivity ? [child] : Below(child).Prepend(child));
+    /// <summary>Does not descend into embedded workflows, and leaves out frames.</summary>
+    public static IEnumerable<ActivityNode> Below(ActivityNode node) => node.Children
+        .Where(child => child.Activity is not IFrame)
+        .SelectMany(child => child.Activity is WorkflowDefinitionActivity ? [child] : Below(child).Prepend(child));
 
     private void Add(ActivityNode node)
     {

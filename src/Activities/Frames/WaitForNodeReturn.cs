@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
@@ -18,12 +19,29 @@ public sealed class WaitForNodeReturn : NodeActivity, IUnplanned, ISafeguard
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
+        var progress = await LookAsync(scope, name);
+        var rules = NodeTurn.RulesOf(scope.Context.ParentActivityExecutionContext!);
+        if (progress.IsDone || !rules.MayLeaveBroken)
+            return progress;
+
+        return (await scope.FootprintAsync()).IsRecovery ? Progress.Skipped : progress;
+    }
+
+    private static async Task<Progress> LookAsync(ClusterScope scope, string name)
+    {
+        var restarted = await RestartedKubelets.FindAsync(scope);
         var api = await scope.AnyApiServerAsync();
         var node = await api.NodeAsync(name, scope.CancellationToken);
         if (node is null)
+        {
+            await WaitForNodesReady.RegisterAgainAsync(scope, name);
             return Progress.NotYet($"Node '{name}' is not registered");
+        }
+
         if (!node.IsReady())
             return Progress.NotYet($"Node '{name}' is not Ready: {node.WhyNotReady()}");
+        if (await RestartedKubelets.WaitAsync(scope, restarted.Intersect([name])) is { IsDone: false } starting)
+            return starting;
         if (scope.Plan.Node(name).Role == NodeRole.Worker)
             return Progress.Done;
 

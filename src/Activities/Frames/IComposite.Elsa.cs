@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Runbooks;
+namespace Masterplan.Activities.Frames;
 
 /// <summary>Only our runtime uses it. Elsa finds the steps of an activity in its public properties.</summary>
 internal interface IComposite
@@ -8,4 +8,9 @@ internal interface IComposite
     bool Supplies(IActivity step, string input);
 
     ValueTask ScheduleAsync(ActivityExecutionContext context);
+}
+
+internal interface IFrame : IComposite
+{
+    const string IsLateKey = "HasLateFrames";
 }

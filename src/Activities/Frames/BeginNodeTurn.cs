@@ -1,0 +1,104 @@
+using System.ComponentModel;
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Frames;
+using Masterplan.Activities.Masters;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring.Verdicts;
+
+namespace Masterplan.Activities.Runbooks;
+
+[Browsable(false)]
+[Activity("Masterplan", "Nodes",
+    "Waits until the cluster can do without the current node, and records the run's baseline.",
+    DisplayName = "Check cluster")]
+public sealed class BeginNodeTurn : ClusterActivity, IPreviewed, ISafeguard
+{
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var turn = scope.Context.ParentActivityExecutionContext!;
+        var typed = Turn.NodeOf(scope.Context) ?? "";
+        var isInLoop = NodeTurn.LoopOf(turn) is not null;
+        if (isInLoop && scope.Plan.FindNode(typed) is null)
+        {
+            scope.Warn($"Node '{typed}' left the cluster before its turn.");
+            turn.SetProperty(NodeTurn.IsGoneKey, true);
+            return Progress.Skipped;
+        }
+
+        var node = scope.NodeNamed(typed);
+        if (await QuorumObstacleAsync(scope, node, NodeTurn.RulesOf(turn).Quorum) is { } needed)
+            return needed;
+        if (scope.Preview is not null)
+            return Progress.Done;
+
+        if (isInLoop && await ChangedWorkerAsync(scope) is { } changing)
+            return changing;
+        if (await scope.Service<IGate>().NoteBaselineAsync(scope) is { IsDone: false } waiting)
+            return waiting;
+
+        await DescribeTurnAsync(scope);
+        await scope.ClaimNodeAsync(node.Name);
+        return Progress.Done;
+    }
+
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        await DescribeTurnAsync(scope);
+        await scope.GateAsync(AttemptAsync);
+    }
+
+    /// <summary>Gives the turn its node's full name. Repairs and rollbacks use the turns of other changes.</summary>
+    private static async Task DescribeTurnAsync(ClusterScope scope)
+    {
+        var turn = scope.Context.ParentActivityExecutionContext!;
+        if (NodeTurn.LoopOf(turn) is not null)
+            return;
+
+        if (scope.Plan.FindNode($"{scope.Cluster}-{Turn.NodeOf(scope.Context)}") is { } node)
+            turn.SetProperty(Turn.NodeKey, node.Name);
+
+        var run = await scope.FootprintAsync();
+        if (run.Does(Duties.RepairWorkers))
+            turn.SetProperty(Turn.ReasonKey, "repair");
+        else if (run.IsRecovery && run.Does(Duties.ChangeVersion))
+            turn.SetProperty(Turn.ReasonKey, "rollback");
+    }
+
+    private static async Task<Progress?> QuorumObstacleAsync(ClusterScope scope, PlannedNode node, QuorumRule rule)
+    {
+        if (node.Role == NodeRole.Worker || rule == QuorumRule.InBody)
+            return null;
+        if (rule == QuorumRule.WithoutNode)
+            return await NeededMaster.ObstacleAsync(scope, node.Name);
+
+        var except = rule == QuorumRule.AllOthers ? node.Name : null;
+        foreach (var cluster in EtcdCluster.All)
+        {
+            var progress = await WaitForEtcdQuorum.JudgeAsync(scope, cluster, needsAll: true, except);
+            if (!progress.IsDone)
+                return progress;
+        }
+
+        return null;
+    }
+
+    /// <summary>A bootstrap restarts workers without the lock. The baseline would take such a worker for broken.</summary>
+    private static async Task<Progress?> ChangedWorkerAsync(ClusterScope scope)
+    {
+        var changes =
+            from run in await scope.OtherRunsAsync()
+            from worker in scope.Plan.Workers
+            where run is { IsQuiet: false, IsUsers: false } && run.IsAt(worker.Name)
+            select $"Run '{run.Id}' is changing '{worker.Name}'";
+        if (changes.FirstOrDefault() is not { } change)
+            return null;
+
+        RenewDeadline(scope.Context);
+        return Progress.NotYet(change);
+    }
+}

@@ -1,0 +1,154 @@
+using System.ComponentModel;
+using System.Text.Json.Serialization;
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Frames;
+using Masterplan.Activities.Gates;
+using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+
+namespace Masterplan.Activities.Runbooks;
+
+/// <summary>The one way to change a node: around a shipped workflow, or around the body of a loop.</summary>
+[Browsable(false)]
+[Activity("Masterplan", "Nodes", "Changes one node, between its safeguards.", DisplayName = "Node's turn")]
+public sealed class NodeTurn : Frame, ICatchesFaults
+{
+    internal const string IsGoneKey = "IsGone";
+
+    private const string IsNestedKey = "IsNested";
+
+    private readonly CheckWorker _worker = new() { Id = "Worker", Node = new("") };
+    private readonly AcquireDisruptionLock _lock = LockStep("Lock", TimeSpan.FromHours(12));
+    private readonly AcquireDisruptionLock _briefLock = LockStep("BriefLock", TimeSpan.FromMinutes(30));
+    private readonly BeginNodeTurn _begin = new() { Id = "Begin" };
+    private readonly CheckSuccessor _successor = new() { Id = "Successor", Node = new("") };
+    private readonly TakeRebootLock _rebootLock = new() { Id = "RebootLock", Node = new("") };
+    private readonly DrainNode _drain = DrainStep("Drain", forGood: false);
+    private readonly DrainNode _lastDrain = DrainStep("LastDrain", forGood: true);
+    private readonly PassGate _gate = new() { Id = "Gate" };
+    private readonly UncordonNode _uncordon = new() { Id = "Uncordon", Node = new("") };
+    private readonly GiveRebootLockBack _rebootUnlock = new() { Id = "RebootUnlock", Node = new("") };
+
+    private readonly WaitForNodeReturn _return = new()
+    {
+        Id = "Return",
+        Node = new(""),
+        Ceiling = new(TimeSpan.FromSeconds(2)),
+    };
+
+    [JsonIgnore]
+    public override IEnumerable<IActivity> Steps =>
+    [
+        _worker, _lock, _briefLock, _begin, _successor, _rebootLock, _drain, _lastDrain,
+        _return, _gate, _uncordon, _rebootUnlock,
+    ];
+
+    bool ICatchesFaults.Catches(ActivityExecutionContext context, ActivityExecutionContext child) =>
+        LoopOf(context) is { } loop && child.Activity == loop.Body && loop.ContinuesPastFailure(context);
+
+    /// <summary>A user's loop may run beside an operation, whose cordons must stay.</summary>
+    internal static NodeTurn ForLoop()
+    {
+        var turn = new NodeTurn { Id = "Turn" };
+        turn._uncordon.OnlyOwn = true;
+        return turn;
+    }
+
+    /// <summary>Null if the turn surrounds a workflow.</summary>
+    internal static INodeLoop? LoopOf(ActivityExecutionContext turn) =>
+        turn.ParentActivityExecutionContext?.Activity as INodeLoop;
+
+    internal static TurnRules RulesOf(ActivityExecutionContext turn) =>
+        LoopOf(turn)?.RulesOf(turn)
+        ?? Safeguards.Turns.GetValueOrDefault((turn.Activity as NodeTurn)?.Around ?? "")
+        ?? throw new StepInputException("Only 'For each node' runs this step.");
+
+    protected override ValueTask ExecuteAsync(ActivityExecutionContext context)
+    {
+        var rules = RulesOf(context);
+        var node = LoopOf(context)?.TakeNode(context) ?? InputOf(context, "Node");
+        var outer = Turn.AroundOrCalling(context);
+        context.SetProperty(IsNestedKey, outer == node || outer == $"{InputOf(context, "Cluster")}-{node}");
+        context.SetProperty(Turn.NodeKey, node);
+        context.SetProperty(Turn.ReasonKey, rules.Reason);
+        NotePurpose(context, rules.LockPurpose);
+        return BeginAsync(context);
+    }
+
+    private protected override (IActivity? Step, bool IsDue)[] OrderOf(ActivityExecutionContext context)
+    {
+        var (rules, loop) = (RulesOf(context), LoopOf(context));
+        var body = loop?.Body ?? Body;
+        if (context.GetProperty<bool>(IsGoneKey))
+            return [];
+        if (loop is not null && ReadingTurn.Surrounds(context))
+            return [(body, true)];
+
+        // Otherwise, the turn is a part of another turn of the same node, as a removal is of a replacement.
+        var isOutermost = !context.GetProperty<bool>(IsNestedKey);
+        var drains = rules.Drains && !IsDrawn(_drain);
+        return
+        [
+            (_worker, rules.RefusesMasters),
+            (_lock, loop is not null),
+            (_briefLock, loop is null),
+            (_begin, isOutermost || !rules.Removes),
+            (_successor, rules.Replaces),
+            (_rebootLock, rules.Reboots && !IsDrawn(_rebootLock)),
+            (_drain, drains && !rules.Removes),
+            (_lastDrain, drains && rules.Removes),
+            (body, true),
+            (_return, !rules.Removes),
+            (_gate, !rules.Removes && rules.PassesGate),
+            (_uncordon, rules.Uncordons),
+            (_rebootUnlock, rules.Reboots),
+        ];
+    }
+
+    private protected override ValueTask ScheduleAsync(ActivityExecutionContext context, IActivity step)
+    {
+        Variable[] variables = LoopOf(context) is null ? [] : [CurrentNode(context)];
+        return context.ScheduleActivityAsync(step, OnStepCompletedAsync, variables: variables);
+    }
+
+    private protected override ValueTask EndAsync(ActivityExecutionContext context)
+    {
+        var node = context.GetProperty<string>(Turn.NodeKey)!;
+        var cluster = Turn.ClusterOf(context) ?? InputOf(context, "Cluster");
+        var claim = new NodeClaim(context.WorkflowExecutionContext.Id, node);
+        if (!ReadingTurn.Surrounds(context))
+            claim.End(context.GetRequiredService<ClaimBook>(), cluster);
+
+        return base.EndAsync(context);
+    }
+
+    private static DrainNode DrainStep(string id, bool forGood) => new()
+    {
+        Id = id,
+        Node = new(""),
+        ForGood = new(forGood),
+        Deadline = new(TimeSpan.FromHours(1)),
+    };
+
+    private static Variable CurrentNode(ActivityExecutionContext context)
+    {
+        var variable = new Variable("CurrentNode", context.GetProperty<string>(Turn.NodeKey), null);
+#if ELSA
+        (variable.Id, variable.StorageDriverType) = (context.Id, typeof(WorkflowInstanceStorageDriver));
+#endif
+        return variable;
+    }
+
+    private ValueTask OnStepCompletedAsync(ActivityCompletedContext completed)
+    {
+        var (turn, step) = (completed.TargetContext, completed.ChildContext);
+        if (LoopOf(turn) is { } loop && step.Activity == loop.Body)
+            loop.NoteEnd(turn, step);
+
+        return ContinueAfterAsync(completed);
+    }
+}

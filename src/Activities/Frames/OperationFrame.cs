@@ -1,0 +1,107 @@
+using System.Collections;
+using System.ComponentModel;
+using System.Text.Json.Serialization;
+using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Gates;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Records;
+
+namespace Masterplan.Activities.Frames;
+
+[Browsable(false)]
+[Activity("Masterplan", "Clusters", "Runs an operation between its opening and its ending.",
+    DisplayName = "Operation")]
+public sealed class OperationFrame : Frame
+{
+    private readonly AcquireDisruptionLock _lock = LockStep("Lock", TimeSpan.FromDays(1));
+    private readonly AcquireDisruptionLock _briefLock = LockStep("BriefLock", TimeSpan.FromMinutes(30));
+    private readonly NoteBaseline _baseline = new() { Id = "Baseline" };
+    private readonly PassGate _newNodes = new() { Id = "NewNodes", OfNewNodes = true };
+    private readonly PassGate _tryNewNodes = new() { Id = "TryNewNodes", OfNewNodes = true, MayFail = new(true) };
+    private readonly SpreadAddOns _spread = SpreadStep();
+    private readonly ReleaseDisruptionLock _release = new() { Id = "Release" };
+    private readonly WaitForControlPlane _wait = WaitStep("ControlPlane", minutes: 10, mayFail: false);
+    private readonly WaitForControlPlane _tryWait = WaitStep("TryControlPlane", minutes: 1, mayFail: true);
+    private readonly PassGate _gate = new() { Id = "Gate" };
+
+    private readonly CopyBackups _bucket = new()
+    {
+        Id = "Bucket",
+        Name = "Update bucket",
+        MayFail = new(true),
+        Deadline = new(TimeSpan.FromMinutes(2)),
+        AttemptTimeout = new(TimeSpan.FromHours(1)),
+    };
+
+    [JsonIgnore]
+    public override IEnumerable<IActivity> Steps =>
+        [_lock, _briefLock, _baseline, _newNodes, _tryNewNodes, _spread, _release, _bucket, _wait, _tryWait, _gate];
+
+    private OperationRules Rules => Safeguards.Operations[Around];
+
+    internal static SpreadAddOns SpreadStep() => new()
+    {
+        Id = "Spread",
+        MayFail = new(true),
+        Deadline = new(TimeSpan.FromMinutes(3)),
+        Ceiling = new(TimeSpan.FromSeconds(2)),
+    };
+
+    protected override ValueTask ExecuteAsync(ActivityExecutionContext context)
+    {
+        NotePurpose(context, Rules.LockPurpose ?? "");
+        PassGate.CountNewNodesFromNow(context);
+        return BeginAsync(context);
+    }
+
+    private protected override (IActivity? Step, bool IsDue)[] OrderOf(ActivityExecutionContext context)
+    {
+        // Such a run only starts a run for each cluster.
+        if (Rules.HasSchedule && InputOf(context, "Cluster").Length == 0)
+            return [(Body, true)];
+
+        var locks = Rules.LockPurpose is not null && !IsDrawn(_lock);
+        var isPart = ClusterScope.RunOf(context) != context.WorkflowExecutionContext.Id;
+        var waits = Rules.WaitsForControlPlane && !(isPart && Rules.ChangesOnlyWorkers);
+        var onlyWarns = !isPart && OnlyWarns(context);
+        return
+        [
+            (_lock, locks && !Rules.HasSchedule),
+            (_briefLock, locks && Rules.HasSchedule),
+            (_baseline, Rules.NotesBaseline),
+            (Body, true),
+            (_newNodes, Rules.TestsNewNodes && !onlyWarns),
+            (_tryNewNodes, Rules.TestsNewNodes && onlyWarns),
+            (_spread, Rules.MovesPods),
+            (_release, Rules.ReleasesLock),
+            (_bucket, Rules.UpdatesBucket),
+            (_wait, waits && !onlyWarns),
+            (_tryWait, waits && onlyWarns),
+            (_gate, Rules.TestsCluster),
+        ];
+    }
+
+    private protected override ValueTask ScheduleAsync(ActivityExecutionContext context, IActivity step) =>
+        context.ScheduleActivityAsync(step, OnStepCompletedAsync);
+
+    private static WaitForControlPlane WaitStep(string id, int minutes, bool mayFail) => new()
+    {
+        Id = id,
+        Name = "Control plane is healthy",
+        MayFail = new(mayFail),
+        Deadline = new(TimeSpan.FromMinutes(minutes)),
+        Ceiling = new(TimeSpan.FromSeconds(5)),
+    };
+
+    /// <summary>A suspended run of the autoscaler or of a schedule would stop all that follow.</summary>
+    private bool OnlyWarns(ActivityExecutionContext context)
+    {
+        context.TryGetWorkflowInput<bool>("Unattended", out var isUnattended);
+        var isScheduled = Rules.HasSchedule && InputOf(context, "ParentInstanceId").Length > 0;
+        var hasSkippedMasters = Rules.ChosenMasters is { } variable
+            && context.GetVariable<object>(variable) is ICollection { Count: 0 };
+        return isUnattended || isScheduled || hasSkippedMasters;
+    }
+
+    private ValueTask OnStepCompletedAsync(ActivityCompletedContext completed) => ContinueAfterAsync(completed);
+}

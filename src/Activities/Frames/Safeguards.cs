@@ -1,0 +1,95 @@
+using Masterplan.Activities.Records;
+
+namespace Masterplan.Activities.Frames;
+
+/// <summary>The safeguards of the shipped workflows. They follow a workflow's id, so no edit loses them.</summary>
+internal static class Safeguards
+{
+    private const string ForUpgrade = "the upgrade to {Version}";
+
+    private static readonly OperationRules Changing = new() { WaitsForControlPlane = true };
+    private static readonly OperationRules Rolling = Changing with { MovesPods = true, ReleasesLock = true };
+
+    private static readonly TurnRules Replacement = new("replacement", "the replacement of {Node}")
+    {
+        Replaces = true,
+    };
+
+    private static readonly TurnRules Removal = new("removal", "the removal of {Node}")
+    {
+        Quorum = QuorumRule.InBody,
+        Drains = true,
+        Removes = true,
+    };
+
+    public static Dictionary<string, TurnRules> Turns { get; } = new()
+    {
+        [WorkflowIds.NodeUpgrade] = new("upgrade", ForUpgrade) { Uncordons = true, MayLeaveBroken = true },
+        [WorkflowIds.NodeReboot] = new("reboot", "the reboot of {Node}")
+        {
+            Quorum = QuorumRule.AllMembers,
+            Reboots = true,
+            Drains = true,
+            Uncordons = true,
+        },
+        [WorkflowIds.NodeRotation] = new("rotation", "the rotation on {Node}") { Quorum = QuorumRule.InBody },
+        [WorkflowIds.NodeRemove] = Removal,
+        [WorkflowIds.MasterWithdraw] = Removal,
+        [WorkflowIds.WorkerReplace] = Replacement with { RefusesMasters = true },
+        [WorkflowIds.MasterReplace] = Replacement with { Quorum = QuorumRule.AllOthers, PassesGate = false },
+    };
+
+    public static Dictionary<string, OperationRules> Operations { get; } = new()
+    {
+        [WorkflowIds.Bootstrap] = Rolling with { UpdatesBucket = true, TestsCluster = true },
+        [WorkflowIds.Upgrade] = Rolling with { LockPurpose = ForUpgrade, UpdatesBucket = true },
+        [WorkflowIds.Rollback] = Rolling with { LockPurpose = "the rollback", UpdatesBucket = true },
+        [WorkflowIds.Maintenance] = Rolling with { LockPurpose = "OS maintenance", HasSchedule = true },
+        [WorkflowIds.Rotation] = Rolling,
+        [WorkflowIds.Renewal] = Changing with { HasSchedule = true, ChosenMasters = "Masters" },
+        [WorkflowIds.KeyRotation] = Changing with { UpdatesBucket = true },
+        [WorkflowIds.WorkerAdd] = Changing with { NotesBaseline = true, TestsNewNodes = true, MovesPods = true },
+        [WorkflowIds.WorkerRemove] = Rolling with { LockPurpose = "the removal of workers", NotesBaseline = true },
+        [WorkflowIds.WorkerReplace] = Rolling with { ChangesOnlyWorkers = true },
+        [WorkflowIds.MasterReplace] = Rolling with { LockPurpose = Replacement.LockPurpose, TestsCluster = true },
+        [WorkflowIds.MasterRemove] = Rolling with { LockPurpose = "the removal of masters", TestsCluster = true },
+        [WorkflowIds.Restore] = Changing with { LockPurpose = "the restore" },
+        [WorkflowIds.Recovery] = new() { LockPurpose = "the recovery of the masters" },
+        [WorkflowIds.WorkerRepair] = new() { LockPurpose = "the repair of a worker", ReleasesLock = true },
+        [WorkflowIds.DrainCleanup] = Rolling with { LockPurpose = "the cleanup of drains", WaitsForControlPlane = false },
+
+        // A new cluster has no spec when its bootstrap opens.
+        [WorkflowIds.CloudResources] = new() { NotesBaseline = true },
+
+        // A soak releases the lock of its upgrade.
+        [WorkflowIds.UpgradePrepare] = new() { LockPurpose = ForUpgrade },
+
+        // A recovery that finds no lost master must not wait for a control plane that it cannot repair.
+        [WorkflowIds.RecoveryMasters] = Changing with { ReleasesLock = true },
+
+        // Spare workers must work before the first drain.
+        [WorkflowIds.SparesLaunch] = new() { NotesBaseline = true, TestsNewNodes = true },
+    };
+
+    /// <summary>
+    /// A step that the frames leave out, such as node-reboot/Turn.Gate.
+    /// Only mutation tests set it, to prove that the simulator notices.
+    /// </summary>
+    public static AsyncLocal<string?> Mutated { get; } = new();
+
+    public static bool Surround(string workflow) =>
+        Turns.ContainsKey(workflow) || Operations.ContainsKey(workflow);
+
+    /// <summary>The innermost first. A copy with another id still names its original.</summary>
+    public static IEnumerable<Frame> FramesOf(JsonObject definition)
+    {
+        var workflow = $"{definition["definitionId"]}";
+        if (!Surround(workflow))
+            workflow = $"{(definition["customProperties"] as JsonObject)?["safeguardsOf"]}";
+
+        if (Turns.ContainsKey(workflow))
+            yield return new Runbooks.NodeTurn { Id = "Turn", Around = workflow };
+        if (Operations.ContainsKey(workflow))
+            yield return new OperationFrame { Id = "Operation", Around = workflow };
+    }
+}
