@@ -1,5 +1,8 @@
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Hooks;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 using Masterplan.Activities.Workloads;
 using Masterplan.Runtime.Authoring.Verdicts;
@@ -16,6 +19,9 @@ public sealed class CordonNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrup
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
+        if (await HooksOfRemovalAsync(scope, name) is { } waiting)
+            return waiting;
+
         var api = await scope.AnyApiServerAsync();
         if (await api.NodeAsync(name, scope.CancellationToken) is { } node)
             await Cordon.AddAsync(scope, api, node);
@@ -26,5 +32,19 @@ public sealed class CordonNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrup
     {
         FutureCluster.NoteCordon(scope, NodeOf(scope), isSet: true);
         return AttemptAsync(scope);
+    }
+
+    /// <summary>A removal cordons all its workers before their turns, so their hooks begin here.</summary>
+    private static async Task<Progress?> HooksOfRemovalAsync(ClusterScope scope, string name)
+    {
+        if (scope.Plan.Spec.Hooks.Count == 0 || !(await scope.FootprintAsync()).Does(Duties.RemoveWorkers))
+            return null;
+
+        var hooks = new TurnHooks(scope, TurnHooks.Removal);
+        if (scope.Preview is null)
+            return await hooks.BeforeAsync(name);
+
+        await hooks.PreviewAsync(name, HookPhase.Before);
+        return null;
     }
 }

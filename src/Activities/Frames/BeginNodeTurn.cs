@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Masterplan.Activities.Claims;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Frames;
+using Masterplan.Activities.Hooks;
 using Masterplan.Activities.Masters;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
@@ -30,6 +31,9 @@ public sealed class BeginNodeTurn : ClusterActivity, IPreviewed, ISafeguard
             return Progress.Skipped;
         }
 
+        // A person may skip this step, and must not skip the hooks with it.
+        await DescribeTurnAsync(scope);
+        await NoteHooksAsync(scope);
         var node = scope.NodeNamed(typed);
         if (await QuorumObstacleAsync(scope, node, NodeTurn.RulesOf(turn).Quorum) is { } needed)
             return needed;
@@ -41,7 +45,6 @@ public sealed class BeginNodeTurn : ClusterActivity, IPreviewed, ISafeguard
         if (await scope.Service<IGate>().NoteBaselineAsync(scope) is { IsDone: false } waiting)
             return waiting;
 
-        await DescribeTurnAsync(scope);
         await scope.ClaimNodeAsync(node.Name);
         return Progress.Done;
     }
@@ -49,6 +52,7 @@ public sealed class BeginNodeTurn : ClusterActivity, IPreviewed, ISafeguard
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
         await DescribeTurnAsync(scope);
+        await NoteHooksAsync(scope);
         await scope.GateAsync(AttemptAsync);
     }
 
@@ -67,6 +71,21 @@ public sealed class BeginNodeTurn : ClusterActivity, IPreviewed, ISafeguard
             turn.SetProperty(Turn.ReasonKey, "repair");
         else if (run.IsRecovery && run.Does(Duties.ChangeVersion))
             turn.SetProperty(Turn.ReasonKey, "rollback");
+    }
+
+    /// <summary>A repeated upgrade also gives a turn to the nodes that have its version already.</summary>
+    private static async Task NoteHooksAsync(ClusterScope scope)
+    {
+        var turn = scope.Context.ParentActivityExecutionContext!;
+        var node = Turn.NodeOf(scope.Context) ?? "";
+        if (TurnHooks.Of(scope.Plan, node).Count == 0)
+            return;
+
+        turn.TryGetWorkflowInput<string>("Version", out var target);
+        var isUpgraded = turn.Activity is NodeTurn { Around: WorkflowIds.NodeUpgrade }
+            && (await scope.NodeAsync(node)).Version == $"{KubernetesVersion.Parse(target ?? "")}";
+        if (!isUpgraded)
+            turn.SetProperty(NodeTurn.HasHooksKey, true);
     }
 
     private static async Task<Progress?> QuorumObstacleAsync(ClusterScope scope, PlannedNode node, QuorumRule rule)

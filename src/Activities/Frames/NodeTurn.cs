@@ -5,6 +5,7 @@ using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Frames;
 using Masterplan.Activities.Gates;
+using Masterplan.Activities.Hooks;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Records;
@@ -18,6 +19,7 @@ namespace Masterplan.Activities.Runbooks;
 public sealed class NodeTurn : Frame, ICatchesFaults
 {
     internal const string IsGoneKey = "IsGone";
+    internal const string HasHooksKey = "HasHooks";
 
     private const string IsNestedKey = "IsNested";
 
@@ -25,6 +27,10 @@ public sealed class NodeTurn : Frame, ICatchesFaults
     private readonly AcquireDisruptionLock _lock = LockStep("Lock", TimeSpan.FromHours(12));
     private readonly AcquireDisruptionLock _briefLock = LockStep("BriefLock", TimeSpan.FromMinutes(30));
     private readonly BeginNodeTurn _begin = new() { Id = "Begin" };
+    private readonly RunHooksBefore _hooksBefore = new() { Id = "HooksBefore" };
+    private readonly AcquireDisruptionLock _lockAgain = LockStep("LockAgain", TimeSpan.FromHours(12));
+    private readonly BeginNodeTurn _beginAgain = new() { Id = "BeginAgain" };
+    private readonly RunHooksAfter _hooksAfter = new() { Id = "HooksAfter" };
     private readonly CheckSuccessor _successor = new() { Id = "Successor", Node = new("") };
     private readonly TakeRebootLock _rebootLock = new() { Id = "RebootLock", Node = new("") };
     private readonly DrainNode _drain = DrainStep("Drain", forGood: false);
@@ -43,6 +49,7 @@ public sealed class NodeTurn : Frame, ICatchesFaults
     [JsonIgnore]
     public override IEnumerable<IActivity> Steps =>
     [
+        _hooksBefore, _lockAgain, _beginAgain, _hooksAfter,
         _worker, _lock, _briefLock, _begin, _successor, _rebootLock, _drain, _lastDrain,
         _return, _gate, _uncordon, _rebootUnlock,
     ];
@@ -90,6 +97,7 @@ public sealed class NodeTurn : Frame, ICatchesFaults
 
         // Otherwise, the turn is a part of another turn of the same node, as a removal is of a replacement.
         var isOutermost = !context.GetProperty<bool>(IsNestedKey);
+        var hasHooks = isOutermost && context.GetProperty<bool>(HasHooksKey);
         var drains = rules.Drains && !IsDrawn(_drain);
         return
         [
@@ -98,6 +106,11 @@ public sealed class NodeTurn : Frame, ICatchesFaults
             (_briefLock, loop is null),
             (_begin, isOutermost || !rules.Removes),
             (_successor, rules.Replaces),
+            (_hooksBefore, hasHooks),
+
+            // A hook may take hours, in which the run lends its lock and etcd may lose a member.
+            (_lockAgain, hasHooks),
+            (_beginAgain, hasHooks),
             (_rebootLock, rules.Reboots && !IsDrawn(_rebootLock)),
             (_drain, drains && !rules.Removes),
             (_lastDrain, drains && rules.Removes),
@@ -106,6 +119,7 @@ public sealed class NodeTurn : Frame, ICatchesFaults
             (_gate, !rules.Removes && rules.PassesGate),
             (_uncordon, rules.Uncordons),
             (_rebootUnlock, rules.Reboots),
+            (_hooksAfter, hasHooks),
         ];
     }
 

@@ -89,6 +89,7 @@ internal sealed class StepReader(Preview preview, bool onlyReverts)
         Verbs.Apply when change.Fields is ["status"] => PlannedStep.Change,
         Verbs.Apply => OfExisting(),
         Verbs.Cordon or Verbs.Scale or Verbs.ScaleUp or Verbs.ScaleBack or Verbs.Detach => PlannedStep.Change,
+        _ when change.Data.Kind == Subjects.Hook => PlannedStep.Change,
         _ when isNew => PlannedStep.Create,
         Verbs.Start or Verbs.Restart => PlannedStep.Restart,
         Verbs.Label or Verbs.Correct or Verbs.Return => OfExisting(),

@@ -118,6 +118,7 @@ internal static class ChangeText
         (Verbs.Fence, _) => $"node '{change.Name}' as out of service",
         (Verbs.Link, _) => $"node '{change.Name}' to its instance",
         (Verbs.Taint, _) => $"node '{change.Name}' until its drain",
+        (_, Subjects.Hook) => $"hook '{change.Name}' {change.Detail} the turn of '{change.Node}'",
         (_, Subjects.Command) => $"`{change.Name}` on '{change.Node}'",
         (_, Subjects.OperatingSystem) =>
             $"{change.Name} {change.Detail} on '{change.Node}' for its next reboot",

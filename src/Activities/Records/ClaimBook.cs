@@ -103,6 +103,7 @@ internal static class ClaimKinds
     public const string ControlPlane = "control-plane";
     public const string Replicas = "replicas";
     public const string Spares = "spares";
+    public const string Hooks = "hooks";
 
     /// <summary>An upgrade, its soak, or its rollback. It stays as the way back.</summary>
     public const string Upgrade = "upgrade";

@@ -28,6 +28,7 @@ internal static class Subjects
     // On a node.
     public const string Command = "command";
     public const string File = "file";
+    public const string Hook = "hook";
     public const string LoginKey = "login-key";
     public const string Machine = "machine";
     public const string OperatingSystem = "operating-system";

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Hooks;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Masters;
 using Masterplan.Activities.Records;
@@ -28,6 +29,8 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
             return await ContinueAsync(scope, accepted, trials);
 
         SafePoint.Reach(scope.Context);
+        if (await HooksOf(scope).AfterAsync(name => !behind.Exists(node => node.Name == name)) is { } running)
+            return running;
         if (behind.Count > 0 && (await scope.FootprintAsync()).IsRecovery)
         {
             scope.Warn(
@@ -50,7 +53,12 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
             return;
 
         foreach (var node in accepted.Behind(scope.Plan))
+        {
+            await HooksOf(scope).PreviewAsync(node.Name, HookPhase.Before);
             await new SettingsTrial(scope, node, accepted.Of(node)).PreviewAsync();
+            await HooksOf(scope).PreviewAsync(node.Name, HookPhase.After);
+        }
+
 
         Complete(scope, accepted);
     }
@@ -78,6 +86,8 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
         return [.. behind.IntersectBy(configured, node => node.Name)];
     }
 
+    private static TurnHooks HooksOf(ClusterScope scope) => new(scope, "settings");
+
     private static void Complete(ClusterScope scope, AcceptedSettings accepted)
     {
         if (accepted.Complete(scope.Plan.Spec))
@@ -104,6 +114,8 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
 
         if (faults.Count > 0)
             throw new ConfigurationException($"Node '{first.Name}' keeps its old settings. The spec", faults);
+        if (await HooksOf(scope).BeforeAsync(nodes.Select(node => node.Name)) is { } running)
+            return running;
 
         var api = await scope.AnyApiServerAsync();
         var registered = await api.NodesAsync(scope.CancellationToken);

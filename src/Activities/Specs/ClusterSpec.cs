@@ -70,6 +70,10 @@ public sealed record ClusterSpec
     [OnChange(ChangeEffect.NextUse, ChangedBy.Admin)]
     public IReadOnlyList<TriggerSpec> Triggers { get; init; } = [];
 
+    [Description("Workflows that run before and after a node's turn in every rolling change.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.Admin)]
+    public IReadOnlyList<HookSpec> Hooks { get; init; } = [];
+
     [Description("How often both etcd clusters are backed up, and where to.")]
     public BackupSpec Backup { get; init; } = new();
 

@@ -45,6 +45,7 @@ public static class ClusterSpecRules
             .. VolumeBackupSpec.FaultsOf(spec),
             .. HealthRules.Faults(spec),
             .. TriggerRules.Faults(spec.Triggers),
+            .. HookRules.Faults(spec),
             .. FirewallRules.Faults(spec), .. SettingsRules.Faults(spec), .. spec.Kubernetes.PodSecurity.Faults()];
 
     /// <summary>With the port, if it has one.</summary>

@@ -65,7 +65,9 @@ internal static partial class SpecSpellings
             _ when field.DeclaringType == typeof(FirewallRuleSpec) || field.DeclaringType == typeof(PodSecuritySpec) =>
                 trimmed.ToLowerInvariant(),
             _ when field.DeclaringType == typeof(ImagesSpec) => trimmed,
+            nameof(HookSpec.Role) when field.DeclaringType == typeof(HookSpec) => trimmed.ToLowerInvariant(),
             _ when field.DeclaringType == typeof(TriggerSpec) => trimmed,
+            _ when field.DeclaringType == typeof(HookSpec) => trimmed,
             nameof(FileSpec.Mode) when field.DeclaringType == typeof(FileSpec) => OctalMode().Replace(trimmed, "0$1"),
             nameof(NodePoolSpec.KernelModules) => trimmed,
             nameof(KubernetesSpec.AutoUpgrade) =>

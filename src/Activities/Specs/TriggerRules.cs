@@ -31,7 +31,7 @@ internal static partial class TriggerRules
             else if (!names.Add(trigger.Name))
                 yield return new($"{path}.name", $"Another trigger is called '{trigger.Name}' too.");
 
-            foreach (var fault in Of(trigger))
+            foreach (var fault in Of(trigger).Concat(OfInputs(trigger.Inputs, "Cluster")))
                 yield return fault with { Path = $"{path}.{fault.Path}" };
         }
     }
@@ -52,9 +52,14 @@ internal static partial class TriggerRules
             yield return new("perDay", $"{trigger.PerDay} is not possible; use 1 to 100.");
         else if (!hasFinding && trigger.PerDay != new TriggerSpec().PerDay)
             yield return new("perDay", "It limits only the runs that a finding starts. Remove it.");
+    }
 
-        var names = new HashSet<string>(StringComparer.OrdinalIgnoreCase) { "Cluster" };
-        foreach (var (name, value) in trigger.Inputs)
+    /// <summary>Masterplan fills the given inputs itself.</summary>
+    public static IEnumerable<ConfigurationFault> OfInputs(
+        IReadOnlyDictionary<string, string> inputs, params string[] given)
+    {
+        var names = new HashSet<string>(given, StringComparer.OrdinalIgnoreCase);
+        foreach (var (name, value) in inputs)
         {
             if (!names.Add(name))
                 yield return new($"inputs['{name}']", "It has a value already. Remove this one.");
@@ -85,7 +90,7 @@ internal static partial class TriggerRules
     }
 
     [GeneratedRegex(@"\A[a-z0-9]([a-z0-9-]{0,28}[a-z0-9])?\z")]
-    private static partial Regex Name();
+    public static partial Regex Name();
 
     [GeneratedRegex(@"\A[a-z0-9.-]+(/[a-z0-9.-]+)*\z")]
     private static partial Regex Key();

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Masterplan.Activities.Hooks;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Clusters.Claims;
@@ -96,9 +97,11 @@ internal sealed class FolderConnection(
         var waited = new HashSet<string>(StringComparer.Ordinal);
         while (true)
         {
+            await _own.Services.GetRequiredService<HookEnds>().WaitForHandOversAsync(cancellationToken);
             var underWay = await instances.ListAsync(new()
             {
-                DefinitionIds = [.. Operation.Ids, WorkflowIds.Selftest, WorkflowIds.SelftestTeardown],
+                DefinitionIds =
+                    [.. Operation.Ids, WorkflowIds.Selftest, WorkflowIds.SelftestTeardown, RunDetachedHooks.Workflow],
                 Status = WorkflowStatus.Running, IsPaused = false, RootsOnly = true,
             }, cancellationToken);
             if (underWay.Items.FirstOrDefault(run => !followed.Contains(run.Id) && !waited.Contains(run.Id)) is not { } left)

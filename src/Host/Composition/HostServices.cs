@@ -3,6 +3,7 @@ using Masterplan.Activities.Backups;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Composition;
 using Masterplan.Activities.Frames;
+using Masterplan.Activities.Hooks;
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
@@ -85,7 +86,8 @@ internal static class HostServices
         .AddSingleton<IAbandonedBodyHandler, BodyEnds>()
         .AddSingleton<OwnCancels>()
         .AddSingleton<IActivitySkipHandler, GateCleanup>()
-        .AddSingleton<IActivitySkipHandler, RunEnds>();
+        .AddSingleton<IActivitySkipHandler, RunEnds>()
+        .AddHooks();
 
     public static IServiceCollection AddStores(this IServiceCollection services, DataFolder folder, StoreSettings settings,
         bool firesSchedules = false, Task? begin = null) => services
@@ -118,6 +120,16 @@ internal static class HostServices
         .AddSingleton<SelftestRuns>()
         .AddSingleton<IAccountProblems, AccountProblems>()
         .AddSingleton<IWorkflowCancellationHandler, SelftestEnds>();
+
+    /// <summary>These handlers come last, so that an owed hook finds its node uncordoned.</summary>
+    private static IServiceCollection AddHooks(this IServiceCollection services) => services
+        .AddSingleton<HookBook>()
+        .AddSingleton<HookRunner>()
+        .AddSingleton<HookEnds>()
+        .AddSingleton<IHookRuns, HookStarter>()
+        .AddSingleton<IWorkflowCancellationHandler, HookEnds>()
+        .AddSingleton<IAbandonedBodyHandler, HookEnds>()
+        .AddSingleton<IActivitySkipHandler, HookEnds>();
 
     /// <summary>PostgreSQL writes side by side.</summary>
     private static IServiceCollection AddRecordWriter(this IServiceCollection services, StoreSettings settings) =>

@@ -44,7 +44,8 @@ public sealed class ReleasedWorkflowsTests
         var inputs = ours.SelectMany(one => one.Inputs.Where(input => !input.IsBrowsable).Select(input => $"{one.Name}.{input.Name}"));
 
         string[] ofLoop = ["OperationFrame", "NodeTurn", "BeginNodeTurn", "WaitForNodeReturn"];
-        ours.Where(one => !one.IsBrowsable).Select(one => one.Name).ShouldBe(["PrepareNode", "StopControlPlane", .. ofLoop], ignoreOrder: true);
+        string[] ofHooks = ["RunHooksBefore", "RunHooksAfter", "RunDetachedHooks"];
+        ours.Where(one => !one.IsBrowsable).Select(one => one.Name).ShouldBe(["PrepareNode", "StopControlPlane", .. ofLoop, .. ofHooks], ignoreOrder: true);
         inputs.ShouldBe(["LowerWorkers.Workers", "RestartAgents.Node", "RestoreEtcd.Node", "StageEtcdRestore.Node"], ignoreOrder: true);
     }
 

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Claims;
 using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Hooks;
 using Masterplan.Activities.Lifecycle.Planning;
 using Masterplan.Activities.Nodes.Ignition;
 using Masterplan.Activities.Records;
@@ -92,6 +93,7 @@ internal sealed class BootstrapOperation : Operation
         var current = known?.ReadSpec().LastKnown;
         scope.Get<HealthRequests>().Check(spec, current);
         await scope.Get<ITriggerStarter>().CheckAsync(spec, current, scope.CancellationToken);
+        await CheckNewHooksAsync(scope, spec, current);
         await scope.Get<PlanChecks>().CheckAsync(plan, scope.CancellationToken);
         if (known is null)
             await scope.CheckPublishedAsync(
@@ -135,5 +137,14 @@ internal sealed class BootstrapOperation : Operation
         var text = FormField.Of(Spec) with { Value = yaml ?? "" };
         var hasNewerDefaults = stored?.NewerDefaults().Any(newer => newer.IsAdoptable) == true;
         return hasNewerDefaults ? [text, FormField.Of(AdoptDefaults)] : [text];
+    }
+
+    /// <summary>A workflow that was retracted since must not block other changes of the spec.</summary>
+    private static Task CheckNewHooksAsync(OperationScope scope, ClusterSpec spec, ClusterSpec? current)
+    {
+        var accepted = (current?.Hooks ?? []).Select(hook => JsonSerializer.Serialize(hook)).ToHashSet();
+        return scope.Get<IHookRuns>().CheckAsync(spec, IsNew, scope.CancellationToken);
+
+        bool IsNew(HookSpec hook) => !accepted.Contains(JsonSerializer.Serialize(hook));
     }
 }

@@ -153,7 +153,7 @@ internal sealed class UsersRuns(
         return false;
     }
 
-    private async Task<List<WorkflowInstance>> WithAncestorsAsync(string run, CancellationToken token)
+    public async Task<List<WorkflowInstance>> WithAncestorsAsync(string run, CancellationToken token)
     {
         var line = new List<WorkflowInstance>();
         var id = run;

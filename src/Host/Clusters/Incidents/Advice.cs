@@ -148,6 +148,9 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
             + "and a spec by cancelling this run and applying the old one. "
             + "To accept the problem, skip this step.",
             Remedy.RepairUnit, RepairWebhook, RollBack),
+        [nameof(Activities.Hooks.HookException)] =
+            "Remove the cause that the message names, or publish a corrected workflow for the hook. "
+            + "A retry runs the hook again, and a skip continues without it.",
         [nameof(Activities.Runbooks.RunbookException)] =
             "Remove the cause that the message names. "
             + "A retry runs the step again, and a skip continues without it. "

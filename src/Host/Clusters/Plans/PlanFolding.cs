@@ -39,11 +39,18 @@ internal static partial class PlanFolding
     /// <summary>Nodes with the same steps share a section.</summary>
     public static IEnumerable<PlanSection> Nodes(IEnumerable<IGrouping<string, PlanRow>> subjects) =>
         from rows in subjects
-        let lines = Fold(WithOneCordon([.. rows])).Select(row => row.Line).ToList()
+        let lines = Fold(WithOneCordon([.. rows])).OrderBy(PlaceInTurn).Select(row => row.Line).ToList()
         let general = lines.ConvertAll(line => line.Replace($" '{rows.Key}'", " (each)", StringComparison.Ordinal))
         group (rows.Key, lines, general) by string.Join('\n', general) into alike
         let first = alike.First()
         select new PlanSection($"{Names([.. alike.Select(node => node.Key)])}:", alike.Count() == 1 ? first.lines : first.general);
+
+    private static int PlaceInTurn(PlanRow row) => row.Change switch
+    {
+        { Kind: Subjects.Hook, Detail: HookPhase.Before } => -1,
+        { Kind: Subjects.Hook } => 1,
+        _ => 0,
+    };
 
     private static string HeadingOf(FieldChange change) =>
         FieldOfItem().Match(change.Path).Groups["item"] switch

@@ -1,3 +1,6 @@
+using Masterplan.Activities.Hooks;
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Clusters.Triggers;
 using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
@@ -30,6 +33,7 @@ internal static class CalledWorkflows
                 callers.Add(($"run '{run.Id}' of '{NameOf(version)}'", version));
         }
 
+        var hooks = await HooksAsync(services, token);
         var release = services.GetRequiredService<Release>();
         var refusals = published[true].Select(Describe).OfType<string>().ToList();
         if (refusals.Count > 0)
@@ -40,6 +44,7 @@ internal static class CalledWorkflows
             var names = callers
                 .Where(caller => WorkflowCalls.Starts(caller.Version.Document, removed.DefinitionId))
                 .Select(caller => caller.Name)
+                .Union(hooks[removed.DefinitionId].Concat(hooks[NameOf(removed)]))
                 .ToList();
             if (removed.IsInternal && release.Find(removed.DefinitionId) is not null)
                 names.Add("the shipped operations");
@@ -47,6 +52,23 @@ internal static class CalledWorkflows
             var list = string.Join(", ", names);
             return names.Count == 0 ? null : $"'{NameOf(removed)}' is started by {list}.";
         }
+    }
+
+    /// <summary>By the id or name of their workflows. A hook that has left its spec may still be owed.</summary>
+    private static async Task<ILookup<string, string>> HooksAsync(
+        IServiceProvider services, CancellationToken token)
+    {
+        var plans = await services.GetRequiredService<SpecTriggers>().PlansAsync(token);
+        var claims = await services.GetRequiredService<HookBook>().ListAsync(token);
+        var lists = plans
+            .Select(plan => (Cluster: plan.Name, plan.Spec.Hooks))
+            .Concat(claims.Select(claim => (claim.Cluster, Hooks: claim.Owed)));
+        var uses =
+            from list in lists
+            from hook in list.Hooks
+            from phase in HookPhase.Both.Where(hook.Has)
+            select (Workflow: hook.WorkflowOf(phase), Caller: $"hook '{hook.Name}' of cluster '{list.Cluster}'");
+        return uses.ToLookup(use => use.Workflow, use => use.Caller, StringComparer.OrdinalIgnoreCase);
     }
 
     private static string NameOf(WorkflowDefinition workflow) => workflow.Name ?? workflow.DefinitionId;

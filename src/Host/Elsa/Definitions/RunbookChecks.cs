@@ -38,7 +38,7 @@ internal sealed partial class RunbookChecks(JsonObject document, JsonObject step
     private static bool IsOpenEndpoint(JsonObject step) =>
         $"{step["type"]}" == HttpEndpoint.TypeName && TriggerWarnings.IsOpen(step["authorize"]);
 
-    private static bool NeedsLock(JsonObject step) =>
+    public static bool NeedsLock(JsonObject step) =>
         $"{step["type"]}" == "Masterplan.RunOperation"
         && Operation.Find(WrittenText(step["operation"]) ?? "") is not { Disrupts: false };
 

@@ -19,6 +19,8 @@ internal sealed class Internet(Scene scene)
     public Releases Releases { get; } =
         new(KubernetesVersion.Parse(scene.History.Spec.Kubernetes.Version), scene.Clock);
 
+    public Checks.Silences Silences { get; } = new(scene);
+
     public List<NoticeLine> Inbox { get; } = [];
 
     /// <summary>The problems whose end has not been reported.</summary>
@@ -99,6 +101,8 @@ internal sealed class Internet(Scene scene)
         var request = context.Request;
         if (IsFor(request, new(InboxUrl)))
             Receive((await request.ReadFromJsonAsync<NoticeLine>())!);
+        else if (IsFor(request, new(Checks.Silences.Url)))
+            Silences.Receive(request.Query);
         else if (Bucket is { } bucket && IsFor(request, new(bucket.Endpoint, bucket.Name)))
             await _bucket.HandleAsync(context);
         else if (CheckOf(request) is { } check)

@@ -131,6 +131,7 @@ internal sealed class Aim(SimulationSetup setup, int seed, ClusterSpec? given)
     {
         Protected = false,
         Triggers = [],
+        Hooks = [],
         Masters = spec.Masters with { Count = masters },
         Workers = spec.Workers with { Count = Math.Clamp(spec.Workers.Count, 2, 3), Autoscale = new() },
         OperatingSystem = spec.OperatingSystem with { Pinned = false },

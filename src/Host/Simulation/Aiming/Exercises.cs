@@ -1,3 +1,4 @@
+using Masterplan.Activities.Hooks;
 using Masterplan.Activities.Records;
 using Masterplan.Host.Clusters.Backups;
 using Masterplan.Host.Clusters.Certificates;
@@ -106,6 +107,10 @@ internal static class Exercises
         new("a dead worker", [WorkflowIds.WorkerRepair, "repair-replace"], Failure("worker-dies"))
         {
             Adjust = WithAddOns,
+        },
+        new("a repair with hooks", [RunDetachedHooks.Workflow], Failure("worker-dies"))
+        {
+            PrepareAsync = Event("hooks"),
         },
         new("a cleanup", [WorkflowIds.DrainCleanup], LeaveSpareAsync) { Adjust = WithSpare },
     ];

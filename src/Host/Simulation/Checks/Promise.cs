@@ -52,6 +52,9 @@ internal sealed record Promise(string Id, string Text)
 
     public static Promise Once { get; } = new("once", "A user's command runs once on each node.");
 
+    public static Promise Hooks { get; } =
+        new("hooks", "Once a turn's first hook has begun, its second follows.");
+
     public static Promise Care { get; } = new("care", "Every failed node is repaired or notified.");
 
     public static Promise Recovery { get; } =

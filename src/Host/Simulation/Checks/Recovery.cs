@@ -98,6 +98,8 @@ internal sealed class Recovery(Scene scene, Pacer pacer, CalendarWork windows)
         var promise = scene.IsEnding ? Promise.Billing : Promise.Recovery;
         var differences = scene.IsEnding ? Differences.Billed(scene) : Differences.FromSpec(scene);
         var faults = differences.Concat(runs).Select(text => new Fault(promise, text)).ToList();
+        foreach (var node in scene.Internet.Silences.Nodes)
+            faults.Add(new(Promise.Hooks, $"'{node}' is still silenced"));
         if (scene.IsEnding)
             return faults;
         if (scene.Host.IsRunning && await IsLockedAsync())

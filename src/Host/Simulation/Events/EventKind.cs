@@ -25,6 +25,7 @@ internal sealed record EventKind(string Name, Func<Scene, Random, Task<string?>>
         RefusalEvents.Unhandled,
         DrawingEvents.Started,
         FailureEvents.Started,
+        HookEvents.Added,
         .. SteeringEvents.All,
         .. ClusterEvents.All,
         .. MachineEvents.All,

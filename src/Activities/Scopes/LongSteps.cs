@@ -1,6 +1,6 @@
 using Masterplan.Activities.Records;
 
-namespace Masterplan.Activities.Runbooks;
+namespace Masterplan.Activities.Scopes;
 
 internal static class LongSteps
 {

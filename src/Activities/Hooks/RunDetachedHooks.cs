@@ -1,0 +1,45 @@
+using System.ComponentModel;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring.Verdicts;
+
+namespace Masterplan.Activities.Hooks;
+
+/// <summary>It reads no spec, because its cluster may be gone.</summary>
+[Browsable(false)]
+[Activity("Masterplan", "Nodes", "Runs the hooks of a turn that cannot wait for them.",
+    DisplayName = "Run hooks")]
+public sealed class RunDetachedHooks : DurableActivity, IUnplanned, ISafeguard
+{
+    internal const string Workflow = "node-hooks";
+
+    protected override async Task<Progress> AttemptAsync(
+        ActivityExecutionContext context, CancellationToken cancellationToken)
+    {
+        context.TryGetWorkflowInput<string>("Turn", out var turn);
+        context.TryGetWorkflowInput<string>("Phase", out var phase);
+        if (context.GetService<HookBook>()?.Find(turn ?? "") is not { IsAwaited: false } claim)
+            return Progress.Skipped;
+
+        RenewDeadline(context);
+        await context.GetRequiredService<IUsersRuns>()
+            .RecordClusterAsync(context.WorkflowExecutionContext.Id, claim.Cluster, cancellationToken);
+        var runs = context.GetRequiredService<IHookRuns>();
+        if (phase == HookPhase.After && await runs.IsWorkingAsync(claim, HookPhase.Before, cancellationToken))
+            return Progress.NotYet("The hooks before the turn are still running");
+
+        try
+        {
+            var runner = context.GetRequiredService<HookRunner>();
+            return await runner.RunAsync([claim], phase ?? "", cancellationToken) ?? Progress.Done;
+        }
+        catch (HookException failure) when (phase == HookPhase.Before)
+        {
+            // The turn has continued, so a retry would come too late.
+            context.AddExecutionLogEntry("Warning", failure.Message);
+            return Progress.Done;
+        }
+    }
+}

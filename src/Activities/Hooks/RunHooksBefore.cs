@@ -1,0 +1,26 @@
+using System.ComponentModel;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring.Verdicts;
+
+namespace Masterplan.Activities.Hooks;
+
+[Browsable(false)]
+[Activity("Masterplan", "Nodes", "Runs the spec's hooks before the current node is touched.",
+    DisplayName = "Run hooks before")]
+public sealed class RunHooksBefore : ClusterActivity, IPreviewed, ISafeguard
+{
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var hooks = new TurnHooks(scope, Turn.ReasonOf(scope.Context));
+        return await hooks.BeforeAsync(Turn.NodeOf(scope.Context) ?? "") ?? Progress.Done;
+    }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        var hooks = new TurnHooks(scope, Turn.ReasonOf(scope.Context));
+        return hooks.PreviewAsync(Turn.NodeOf(scope.Context) ?? "", HookPhase.Before);
+    }
+}

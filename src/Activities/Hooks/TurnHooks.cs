@@ -1,0 +1,142 @@
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+
+namespace Masterplan.Activities.Hooks;
+
+/// <summary>The hooks as a step sees them. Its methods return null when the step may continue.</summary>
+internal sealed class TurnHooks(ClusterScope scope, string reason)
+{
+    public const string Removal = "removal";
+
+    private string Holder => scope.Context.WorkflowExecutionContext.Id;
+
+    private CancellationToken Token => scope.CancellationToken;
+
+    private HookBook Book => new(scope.Service<ClaimBook>());
+
+    private IHookRuns Runs => scope.FindService<IHookRuns>()
+        ?? throw new ConfigurationException("The spec", "hooks", "Only Masterplan's own server runs hooks.");
+
+    public static List<HookSpec> Of(ClusterPlan plan, string name)
+    {
+        if (plan.Spec.Hooks.Count == 0 || plan.FindNode(name) is not { } node)
+            return [];
+        return [.. plan.Spec.Hooks.Where(hook => hook.Covers(node))];
+    }
+
+    public async Task<Progress?> BeforeAsync(params IEnumerable<string> nodes)
+    {
+        var held = await Book.HeldByAsync(Holder, Token);
+        var awaited = new List<HookClaim>();
+        foreach (var node in nodes)
+        {
+            var claim = held.Find(one => one.Node == node && !one.IsOver) ?? await ClaimAsync(node);
+            if (claim is { IsAwaited: true })
+                awaited.Add(claim);
+            else if (claim is { Ahead.Count: > 0 })
+                await Runs.DetachAsync(claim, HookPhase.Before, Token);
+        }
+
+        return await WaitAsync(awaited, HookPhase.Before);
+    }
+
+    public async Task<Progress?> AfterAsync(Predicate<string> isNodeDone)
+    {
+        var held = await Book.HeldByAsync(Holder, Token);
+        var awaited = new List<HookClaim>();
+        foreach (var claim in held.Where(one => one.Reason == reason && isNodeDone(one.Node)))
+        {
+            if (claim.IsAwaited)
+                awaited.Add(Book.Change(claim, stored => stored.Ended(HookClaim.Done)));
+            else
+                await scope.Service<HookRunner>().HandOverAsync(claim, HookClaim.Done, Token);
+        }
+
+        return await WaitAsync(awaited, HookPhase.After);
+    }
+
+    public async Task PreviewAsync(string node, string phase)
+    {
+        var hooks = Of(scope.Plan, node);
+        if (hooks.Count == 0)
+            return;
+
+        if (phase == HookPhase.After)
+            hooks = [.. hooks.OrderBy(hook => hook.Has(HookPhase.Before)).Reverse()];
+        else if (await IsAwaitedAsync(node))
+            await ObstructIfBrokenAsync(hooks);
+
+        var claim = new HookClaim("", scope.Cluster, node, reason);
+        foreach (var hook in hooks.Where(one => one.Has(phase)))
+            await scope.ListAsync(claim.ChangeOf(hook, phase));
+    }
+
+    private async Task ObstructIfBrokenAsync(List<HookSpec> hooks)
+    {
+        try
+        {
+            await Runs.CheckAsync(scope.Plan.Spec, hooks.Contains, Token);
+        }
+        catch (ConfigurationException refusal)
+        {
+            scope.Obstruct(refusal.Message);
+        }
+    }
+
+    private async Task<HookClaim?> ClaimAsync(string node)
+    {
+        var hooks = Of(scope.Plan, node);
+        if (hooks.Count == 0 || await Runs.IsInHookAsync(Holder, Token))
+            return null;
+
+        // An earlier step of the run may have begun the hooks. The turn takes them over.
+        var ofNode = await Book.OfNodeAsync(node, Token);
+        if (ofNode.Find(one => one.Run == scope.Run && one.Reason == reason && !one.IsOver) is { } begun)
+            return Book.Change(begun, stored => stored with { Holder = Holder });
+
+        // A first workflow must not begin if the second could not follow.
+        var isAwaited = await IsAwaitedAsync(node);
+        if (isAwaited)
+            await Runs.CheckAsync(scope.Plan.Spec, hooks.Contains, Token);
+
+        var turn = Surroundings.Current.NewId().ToString("N");
+        var claim = new HookClaim(turn, scope.Cluster, node, reason)
+        {
+            Run = scope.Run,
+            Holder = Holder,
+            IsAwaited = isAwaited,
+            Ahead = hooks.FindAll(hook => hook.Has(HookPhase.Before)),
+            Owed = [.. hooks.Where(hook => !hook.Has(HookPhase.Before)).Reverse()],
+        };
+        Book.Add(claim);
+        return claim;
+    }
+
+    /// <summary>Whoever replaces or removes a node that is down makes a repair too.</summary>
+    private async Task<bool> IsAwaitedAsync(string node)
+    {
+        if ((await scope.FootprintAsync()).IsRecovery)
+            return false;
+        if (reason is not ("replacement" or Removal) || scope.Preview is not null)
+            return true;
+
+        var isMaster = scope.Plan.Node(node).Role == NodeRole.Master;
+        var api = isMaster ? await scope.FindApiServerAsync() : await scope.AnyApiServerAsync();
+        return api is not null && (await api.NodeAsync(node, Token))?.IsReady() == true;
+    }
+
+    private async Task<Progress?> WaitAsync(List<HookClaim> claims, string phase)
+    {
+        if (claims.Count == 0)
+            return null;
+        if (await scope.Service<HookRunner>().RunAsync(claims, phase, Token) is not { } waiting)
+            return null;
+
+        DurableActivity.RenewDeadline(scope.Context);
+        await scope.KeepLockAsync();
+        return waiting;
+    }
+}
