@@ -1,5 +1,6 @@
 using Masterplan.Activities.Tests;
 using Masterplan.Host.Access;
+using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Runtime.Store;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -38,6 +39,43 @@ public sealed class EditedWorkflowTests(Chromium chromium) : BrowserTests
 
         await page.ClickAsync("button:has-text('Take the shipped version')");
         await page.WaitForSelectorAsync("text=The shipped version is in use.");
+        window.Errors.ShouldBeEmpty();
+    }
+
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData("4d4f975d", "node-upgrade", "DrainAndUpgrade", false)]
+    [InlineData("daf683ad", "node-reboot", "Gate", true)]
+    public async Task An_edit_from_Studio_is_merged_unless_its_step_is_gone(string release, string workflow, string step, bool isGone)
+    {
+        await Definitions.DeleteAsync(workflow, cancellationToken: Token);
+        await Server.Services.GetRequiredService<ISharedStore>()
+            .WriteAsync(session => session.Execute($"DELETE FROM Documents WHERE Name = 'shipped/{workflow}'"));
+        var old = Release.ReadFolder(Repository.PathOf("tests", "ReleasedWorkflows", release)).Single(one => one.Id == workflow);
+        await ActivatorUtilities.CreateInstance<ShippedWorkflows>(Server.Services, new Release(new(0, 3), () => [old])).ProvideAsync(Token);
+        await using var window = await Window.OpenAsync(chromium, Server, AccessRole.Admin, 2000, 1400);
+        var (page, designer) = (window.Page, new Designer(window));
+        await designer.OpenAsync(workflow);
+        await designer.WriteAsync(step, "Deadline", "00:42:00");
+        await designer.PublishAsync();
+
+        await page.GotoAsync($"/shipped-workflows/{workflow}");
+        await window.OnEachScreenAsync(width => window.ShootAsync($"merge-{workflow}-{width}"));
+
+        var button = page.Locator("button:has-text('Publish the merged version')");
+        if (isGone)
+        {
+            (await page.Locator("h2 + ul li").AllInnerTextsAsync()).ShouldHaveSingleItem().ShouldEndWith("the release removed it.");
+            (await button.CountAsync()).ShouldBe(0);
+            return;
+        }
+
+        await button.ClickAsync();
+        await button.WaitForAsync(new() { State = Microsoft.Playwright.WaitForSelectorState.Detached });
+        await page.WaitForSelectorAsync(".difference");
+        (await page.Locator(".difference .yours").AllInnerTextsAsync()).ShouldBe(["00:42:00"]);
+        await designer.OpenAsync(workflow);
+        await window.ShootAsync("merged-studio");
         window.Errors.ShouldBeEmpty();
     }
 }

@@ -10,6 +10,7 @@ internal static class WorkflowEndpoints
 {
     public const string Take = "Restore a workflow";
     public const string Keep = "Keep an edited workflow";
+    public const string Merge = "Merge a release into a workflow";
 
     public static void MapShippedWorkflows(this IEndpointRouteBuilder api)
     {
@@ -27,6 +28,10 @@ internal static class WorkflowEndpoints
         api.MapPost("/workflows/{id}/keep", (string id, HttpContext context, ShippedWorkflows shipped) =>
                 ChooseAsync(Keep, id, context, shipped, shipped.KeepAsync))
             .AuditedWithId(Keep).Does("Keeps an edited workflow, and ends the notice until a release changes the workflow again.", 404);
+        api.MapPost("/workflows/{id}/merge", (string id, HttpContext context, ShippedWorkflows shipped) =>
+                ChooseAsync(Merge, id, context, shipped, shipped.MergeAsync))
+            .AuditedWithId(Merge)
+            .Does("Publishes an edited workflow with this release's changes.", 400, 404, 409);
     }
 
     /// <summary>For admins. The audit log names the workflow.</summary>
@@ -41,8 +46,8 @@ internal static class WorkflowEndpoints
         return lines;
     }
 
-    private static async Task<IResult> DifferenceAsync(string id, ShippedWorkflows shipped, IActivityRegistry registry) =>
-        shipped.Has(id) ? Results.Ok(WorkflowDifference.Of(await shipped.CompareAsync(id), registry)) : Unknown(id);
+    private static async Task<IResult> DifferenceAsync(string id, ShippedWorkflows shipped) =>
+        shipped.Has(id) ? Results.Ok(await shipped.DifferenceAsync(id)) : Unknown(id);
 
     private static async Task<bool> CanRestoreAsync(string id, ClaimsPrincipal user, Release release, IWorkflowDefinitions definitions,
         CancellationToken cancellationToken) =>

@@ -18,6 +18,8 @@ internal static class WorkflowsCommand
     {
         new Command("diff", "Show how your version of a workflow differs from the shipped one.") { Id, CommonOptions.Server }
             .Asking(DiffAsync),
+        new Command("merge", "Publish your version with the release's changes, unless they conflict.") { Id, CommonOptions.Server }
+            .Asking(MergeAsync),
         new Command("take", "Publish the shipped version. Yours stays in the history.") { Id, CommonOptions.Server }
             .Asking((host, parsed, token) => ChooseAsync(host, parsed, "shipped", token)),
         new Command("keep", "Keep your version. The notice returns when a release changes the workflow again.") { Id, CommonOptions.Server }
@@ -44,7 +46,10 @@ internal static class WorkflowsCommand
     public static void WriteUpdates(TextWriter writer, IReadOnlyList<string> workflows)
     {
         foreach (var workflow in workflows)
+        {
             writer.WriteLine($"{WorkflowLine.Notice(workflow)} Compare and choose: masterplan workflows diff {workflow}");
+            writer.WriteLine($"To combine both, unless they conflict: masterplan workflows merge {workflow}");
+        }
     }
 
     private static string PathOf(ParseResult parsed, string below) => $"api/workflows/{Uri.EscapeDataString(parsed.GetValue(Id)!)}/{below}";
@@ -77,6 +82,13 @@ internal static class WorkflowsCommand
         parsed.Print(line, $"Workflow '{line.Workflow}': {line.Situation}");
     }
 
+    private static async Task MergeAsync(HostClient host, ParseResult parsed, CancellationToken cancellationToken)
+    {
+        await host.PostAsync(PathOf(parsed, "merge"), new { }, cancellationToken);
+        var line = (await host.GetAsync<WorkflowDifference>(PathOf(parsed, "difference"), cancellationToken)).Workflow;
+        parsed.Print(line, $"Workflow '{line.Workflow}' has all changes of this release. {line.Situation}");
+    }
+
     private static void Write(WorkflowDifference difference)
     {
         var line = difference.Workflow;
@@ -91,6 +103,12 @@ internal static class WorkflowsCommand
         foreach (var part in difference.Parts)
             Write(part);
         Console.WriteLine();
+        foreach (var conflict in difference.Conflicts)
+            Console.WriteLine(Printable.Line($"Conflict: {conflict.Title}: {conflict.Reason}"));
+        if (difference.HasConflictingEdits)
+            Console.WriteLine(WorkflowDifference.AboutConflicts);
+        if (difference.CanMerge)
+            Console.WriteLine($"Nothing conflicts. To publish the merged version: masterplan workflows merge {line.Workflow}");
         Console.WriteLine($"To use the shipped version: masterplan workflows take {line.Workflow}");
         if (line.IsOffered)
             Console.WriteLine($"To keep yours: masterplan workflows keep {line.Workflow}");

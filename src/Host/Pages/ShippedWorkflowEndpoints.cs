@@ -1,3 +1,4 @@
+using Masterplan.Activities.Steps;
 using Masterplan.Host.Access;
 using Masterplan.Host.Api;
 using Masterplan.Host.Elsa.Definitions.Shipped;
@@ -17,6 +18,8 @@ internal static class ShippedWorkflowEndpoints
             ChooseAsync(id, context, shipped, shipped.TakeAsync)).AuditedWithId(WorkflowEndpoints.Take);
         app.MapPost(Base + "/{id}/keep", (string id, HttpContext context, ShippedWorkflows shipped) =>
             ChooseAsync(id, context, shipped, shipped.KeepAsync)).AuditedWithId(WorkflowEndpoints.Keep);
+        app.MapPost(Base + "/{id}/merge", (string id, HttpContext context, ShippedWorkflows shipped) =>
+            ChooseAsync(id, context, shipped, shipped.MergeAsync)).AuditedWithId(WorkflowEndpoints.Merge);
     }
 
     private static async Task<IResult> ChooseAsync(
@@ -28,7 +31,7 @@ internal static class ShippedWorkflowEndpoints
         {
             await choose(id, context.RequestAborted);
         }
-        catch (DefinitionException exception)
+        catch (Exception exception) when (exception is DefinitionException or ConfigurationException)
         {
             return await ShowAsync(id, context, exception.Message);
         }
@@ -41,8 +44,7 @@ internal static class ShippedWorkflowEndpoints
         var shipped = context.RequestServices.GetRequiredService<ShippedWorkflows>();
         if (!shipped.Has(id))
             return Message.NotFound();
-        var registry = context.RequestServices.GetRequiredService<IActivityRegistry>();
-        var difference = WorkflowDifference.Of(await shipped.CompareAsync(id), registry);
+        var difference = await shipped.DifferenceAsync(id);
         var status = fault is null ? StatusCodes.Status200OK : StatusCodes.Status409Conflict;
         return View.Of<ShippedWorkflowPage>(new ShippedWorkflowView(difference, fault)).Answer(status);
     }

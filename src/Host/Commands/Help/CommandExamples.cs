@@ -69,6 +69,7 @@ internal static class CommandExamples
         run "Grow for the sale" prod --input Workers=8
         workflows
         workflows diff cluster-bootstrap
+        workflows merge cluster-bootstrap
         workflows take cluster-bootstrap
         workflows keep cluster-bootstrap
         workflows export ops

@@ -34,18 +34,26 @@ internal sealed class StableForm(IActivityRegistry registry)
 
     public string Of(JsonObject definition)
     {
+        var document = Reduce(definition);
+        Detach(document);
+        document["$schema"] = DefinitionDocumentEndpoints.Schema;
+        return Block(document, "") + "\n";
+    }
+
+    /// <summary>The same content for this database: embedded workflows keep their versions.</summary>
+    public JsonObject Reduce(JsonObject definition)
+    {
         var document = (JsonObject)definition.DeepClone();
         foreach (var step in DefinitionNodes.All(document["root"]).ToList())
             ReduceStep(step);
-        Detach(document);
+        Array.ForEach(OfVersion, name => document.Remove(name));
 
         foreach (var argument in Items(document["inputs"]).Concat(Items(document["outputs"])))
             ReduceArgument(argument);
         Items(document["variables"]).ForEach(ReduceVariable);
         RemoveAll(document["options"], IsBlank);
         RemoveAll(document, IsBlank);
-        document["$schema"] = DefinitionDocumentEndpoints.Schema;
-        return Block(document, "") + "\n";
+        return document;
     }
 
     private static bool IsEmbedded(JsonObject step) =>

@@ -42,6 +42,9 @@ internal static class ShippedDecision
             return (ShippedAction.None, inUse with { Basis = known.Basis });
 
         var basis = known is null ? UnmarkedReleases.BasisOf(shipped, versions) : known.Basis;
+        // An edit that was applied to a new database has replaced the file of that time, which is stored beside it.
+        if (known?.Fingerprint != shipped.Fingerprint)
+            basis ??= known?.Fingerprint;
         // A user may have published the offered version in Studio.
         if (published is not null && published.Fingerprint == known?.Fingerprint)
             basis = published.Fingerprint;

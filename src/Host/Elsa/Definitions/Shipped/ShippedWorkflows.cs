@@ -1,3 +1,4 @@
+using Masterplan.Activities.Steps;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Store;
@@ -92,7 +93,51 @@ internal sealed class ShippedWorkflows(Release release, ISharedStore store, ISer
             _ => published.Fingerprint == shipped.Fingerprint ? WorkflowEdit.None : WorkflowEdit.Published,
         };
         var basis = versions.FirstOrDefault(version => version.Fingerprint == state.Basis);
-        return new(shipped, edit, action == ShippedAction.Offer, edit == WorkflowEdit.None ? null : yours, basis);
+        return new(shipped, edit, action == ShippedAction.Offer, edit == WorkflowEdit.None ? null : yours, basis)
+        {
+            Published = published,
+            IsBehind = state.Fingerprint == shipped.Fingerprint && state.Basis != shipped.Fingerprint,
+        };
+    }
+
+    public async Task<WorkflowDifference> DifferenceAsync(string id)
+    {
+        var comparison = await CompareAsync(id);
+        var offer = MergeOffer.Of(comparison, services);
+        return WorkflowDifference.Of(comparison, services.GetRequiredService<IActivityRegistry>()) with
+        {
+            CanMerge = offer is { Conflicts: [] },
+            Conflicts = offer?.Conflicts ?? [],
+        };
+    }
+
+    /// <summary>Publishes the user's version with the release's changes. A conflict changes nothing.</summary>
+    public async Task MergeAsync(string id, CancellationToken cancellationToken)
+    {
+        JsonObject? draft = null;
+        await Definitions.ReviseAsync(
+            async revision => draft = await MergeAsync(revision, id), cancellationToken);
+        if (draft is not null)
+            await Definitions.SaveAsync(draft, CancellationToken.None);
+    }
+
+    /// <summary>Returns the merged draft. The shipped version is stored as the basis of the next merge.</summary>
+    private async Task<JsonObject?> MergeAsync(IDefinitionRevision revision, string id)
+    {
+        if (MergeOffer.Of(await CompareAsync(id), services) is not { } offer)
+            return null;
+
+        var faults = offer.Conflicts.Select(conflict => new ConfigurationFault(conflict.Title, conflict.Reason));
+        if (offer.Conflicts.Count > 0)
+            throw new ConfigurationException($"The merge of the workflow '{id}'", [.. faults]);
+
+        var shipped = release.Find(id)!;
+        var known = (await _states.ReadAsync()).States.GetValueOrDefault(id);
+        var (action, state) = ShippedDecision.Of(release.Version, shipped, known, await VersionsAsync(id));
+        await OfferAsync(revision, new(shipped, action, state));
+        await revision.PublishAsync(offer.Published!);
+        await _states.WriteAsync([(id, state with { Basis = shipped.Fingerprint, IsOffered = false })]);
+        return offer.Draft;
     }
 
     /// <summary>It cannot be cancelled, because a run that has begun would then fail for a missing child.</summary>
@@ -205,4 +250,10 @@ internal enum WorkflowEdit
 }
 
 internal sealed record ShippedComparison(
-    ShippedWorkflow Shipped, WorkflowEdit Edit, bool IsOffered, StoredVersion? Yours, StoredVersion? Basis);
+    ShippedWorkflow Shipped, WorkflowEdit Edit, bool IsOffered, StoredVersion? Yours, StoredVersion? Basis)
+{
+    public StoredVersion? Published { get; init; }
+
+    /// <summary>The user's edit began from an earlier shipped version.</summary>
+    public bool IsBehind { get; init; }
+}

@@ -57,6 +57,19 @@ internal sealed record WorkflowDifference(WorkflowLine Workflow, int? YourVersio
 {
     public const string NoParts = "The steps and settings are the same in both versions.";
 
+    public const string AboutConflicts =
+        "To merge, undo these edits in Studio, and publish. "
+        + "You can repeat them afterwards, or move a node's steps into a hook.";
+
+    [Description("Whether the release has changes that merge into your version without a conflict.")]
+    public bool CanMerge { get; init; }
+
+    [Description("What prevents that merge.")]
+    public IReadOnlyList<MergeConflict> Conflicts { get; init; } = [];
+
+    [JsonIgnore]
+    public bool HasConflictingEdits => Conflicts.Any(conflict => conflict.Title != MergeOffer.Refused);
+
     public static WorkflowDifference Of(ShippedComparison comparison, IActivityRegistry registry)
     {
         var line = WorkflowLine.Of(comparison);

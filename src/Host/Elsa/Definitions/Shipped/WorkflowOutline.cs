@@ -71,22 +71,25 @@ internal sealed class WorkflowOutline
     }
 
     /// <summary>The first release wrote into every step what is now the default.</summary>
-    private bool IsOwnCluster(string name, JsonNode? value) => name == "cluster" && Setting(value) == "input Cluster";
+    public bool IsOwnCluster(string name, JsonNode? value) => name == "cluster" && Setting(value) == "input Cluster";
 
     private string Next(string step, JsonArray? connections)
     {
         var targets =
             from connection in (connections ?? []).OfType<JsonObject>()
             where End(connection["source"]) == step
-            let port = References.Text((connection["source"] as JsonObject)?["port"] ?? connection["sourcePort"]) ?? "Done"
+            let port = PortOf(connection)
             let target = _names.OfStep(End(connection["target"]))
             select port == "Done" ? target : $"{target} (on {port})";
         return string.Join(", ", targets.Order(StringComparer.Ordinal));
     }
 
-    private static string End(JsonNode? end) => $"{(end as JsonObject)?["activity"] ?? end}";
+    public static string PortOf(JsonObject connection) =>
+        References.Text((connection["source"] as JsonObject)?["port"] ?? connection["sourcePort"]) ?? "Done";
 
-    private string Setting(JsonNode? value) => value switch
+    public static string End(JsonNode? end) => $"{(end as JsonObject)?["activity"] ?? end}";
+
+    public string Setting(JsonNode? value) => value switch
     {
         JsonObject child when DefinitionNodes.IsActivity(child) => $"step {_names.OfStep(child)}",
         JsonObject variable when variable.ContainsKey("typeName") && variable["name"] is { } name => $"{name}",

@@ -89,6 +89,8 @@ public sealed class EarlierReleasesTests : IAsyncLifetime
     [InlineData("/api/workflows/node-reboot/keep", HttpStatusCode.NoContent, "Keep an edited workflow", "published")]
     [InlineData("/shipped-workflows/node-reboot/take", HttpStatusCode.SeeOther, "Restore a workflow", "none")]
     [InlineData("/shipped-workflows/node-reboot/keep", HttpStatusCode.SeeOther, "Keep an edited workflow", "published")]
+    [InlineData("/api/workflows/node-reboot/merge", HttpStatusCode.NoContent, "Merge a release into a workflow", "published")]
+    [InlineData("/shipped-workflows/node-reboot/merge", HttpStatusCode.SeeOther, "Merge a release into a workflow", "published")]
     public async Task Only_admins_choose_and_the_choice_is_audited(string path, HttpStatusCode status, string what, string edit)
     {
         await EditAsync("a1644880", "node-reboot");

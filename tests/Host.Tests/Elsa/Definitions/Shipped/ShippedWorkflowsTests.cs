@@ -1,4 +1,6 @@
 using System.Text.Json.Nodes;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Elsa.Definitions;
 using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Runtime.Definitions;
@@ -199,6 +201,71 @@ public sealed class ShippedWorkflowsTests(SharedServer shared) : IClassFixture<S
         await Definitions.RetractAsync($"other-{_id}", Token);
         await host.ProvideAsync(Token);
         (await HistoryAsync()).ShouldBe(["first (published) (latest)"]);
+    }
+
+    [Fact]
+    public async Task An_edit_and_a_draft_survive_two_releases_and_the_draft_stays_unpublished()
+    {
+        await Host("1.0", Draw("a b c d")).ProvideAsync(Token);
+        await Definitions.ImportAsync(Draw("a=1 b c d").ToJsonString(), Token);
+        await Definitions.SaveAsync(Draw("a=1 b=2 c d"), Token);
+
+        foreach (var host in new[] { Host("2.0", Draw("a b c=3 d")), Host("3.0", Draw("a b c=4")) })
+        {
+            await host.ProvideAsync(Token);
+            (await host.DifferenceAsync(_id)).CanMerge.ShouldBeTrue();
+            await host.MergeAsync(_id, Token);
+            var history = await HistoryAsync();
+            await host.MergeAsync(_id, Token);
+            await host.ProvideAsync(Token);
+            (await HistoryAsync()).ShouldBe(history);
+            (await host.OfferedAsync()).ShouldBeEmpty();
+        }
+
+        (await TextsAsync(VersionOptions.Published), await TextsAsync(VersionOptions.Latest)).ShouldBe(("104", "124"));
+    }
+
+    [Theory]
+    [InlineData("published", "a b=1", "a b=2", "Step 'b': You set")]
+    [InlineData("draft", "a b=1", "a b=2", "Step 'b' in your draft")]
+    [InlineData("retracted", "a=1 b", "a b=2", "It is retracted")]
+    [InlineData("published", "a=variables.Ful b", "a b $Full", "The merged version")]
+    public async Task A_refused_merge_changes_nothing(string edit, string yours, string shipped, string reason)
+    {
+        await Host("1.0", Draw("a b")).ProvideAsync(Token);
+        await Definitions.SaveAsync(Draw(yours), Token);
+        if (edit != "draft")
+            await Definitions.PublishAsync(_id, Token);
+        if (edit == "retracted")
+            await Definitions.RetractAsync(_id, Token);
+        var host = Host("2.0", Draw(shipped));
+        var history = await HistoryAsync();
+
+        (await Should.ThrowAsync<ConfigurationException>(() => host.MergeAsync(_id, Token))).Message.ShouldContain(reason);
+
+        (await HistoryAsync()).ShouldBe(history);
+        (await host.OfferedAsync()).ShouldBe([_id]);
+    }
+
+    [Fact]
+    public async Task An_edit_from_Git_that_a_new_database_got_first_is_merged_after_a_keep()
+    {
+        await Definitions.ImportAsync(Draw("a=1 b").ToJsonString(), Token);
+        await Host("1.0", Draw("a b")).KeepAsync(_id, Token);
+        var host = Host("2.0", Draw("a b=2"));
+        await host.KeepAsync(_id, Token);
+
+        await host.MergeAsync(_id, Token);
+
+        (await TextsAsync(VersionOptions.Published)).ShouldBe("12");
+    }
+
+    private JsonObject Draw(string drawing) => WorkflowMergeTests.Draw(drawing, _id);
+
+    private async Task<string> TextsAsync(VersionOptions version)
+    {
+        var steps = DefinitionNodes.All((await Definitions.FindAsync(_id, version, Token))!.Document["root"]);
+        return string.Concat(steps.Select(step => step["text"]?["expression"]!["value"]));
     }
 
     private JsonObject Document(string description) => new()
