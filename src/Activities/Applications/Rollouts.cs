@@ -1,6 +1,7 @@
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workloads;
 
 namespace Masterplan.Activities.Applications;
 
@@ -37,27 +38,15 @@ internal static class Rollouts
     /// </summary>
     private static async Task<string> WhyAsync(ClusterScope scope, KubernetesApi api, JsonObject live)
     {
-        var conditions = live["status"]?["conditions"] as JsonArray ?? [];
-        if (conditions.FirstOrDefault(condition => $"{condition?["type"]}" == "ReplicaFailure") is { } failure)
-            return $" ({failure["message"]})";
+        if (StartObstacles.InStatusOf(live) is { } failure)
+            return $" ({failure})";
 
         var hasLabels = live["spec"]!["selector"]?["matchLabels"] is JsonObject;
         if (hasLabels && await WaitForAddOns.WhyAsync(scope, api, live) is { Length: > 0 } why)
             return why;
 
-        var space = live.String("metadata.namespace");
-        var path = $"/api/v1/namespaces/{space}/events?fieldSelector=reason%3DFailedCreate";
-        var events = await api.ItemsAsync(path, scope.CancellationToken);
-        var refusal = events.LastOrDefault(one => WorkloadOf(one) == live.String("metadata.name"));
-        return refusal is null ? "" : $" ({refusal["message"]})";
-    }
-
-    /// <summary>The name of a ReplicaSet is that of its Deployment and a hash.</summary>
-    private static string WorkloadOf(JsonObject happened)
-    {
-        var name = happened.String("involvedObject.name");
-        var isReplicaSet = happened.String("involvedObject.kind") == "ReplicaSet";
-        return isReplicaSet ? string.Join('-', name.Split('-').SkipLast(1)) : name;
+        var refusal = await StartObstacles.InEventsOfAsync(api, live, scope.CancellationToken);
+        return refusal is null ? "" : $" ({refusal})";
     }
 
     private static long Count(JsonNode? node) => long.TryParse(node?.ToString(), CultureInfo.InvariantCulture, out var count) ? count : 0;

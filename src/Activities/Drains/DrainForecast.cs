@@ -59,6 +59,9 @@ internal sealed class DrainForecast(ClusterPlan plan, IReadOnlyCollection<string
         return Of(present, workloads, [.. drains], new(plan), plan.Spec.Maintenance.MaxUnavailable);
     }
 
+    public static bool IsInBackground(WorkloadId id) =>
+        id.Namespace == "kube-system" && BackgroundAddOns.Contains(id.Name);
+
     /// <summary>Why a workload never gets an extra replica. Null if it may.</summary>
     public string? Exemption(Workload workload)
     {
@@ -72,7 +75,7 @@ internal sealed class DrainForecast(ClusterPlan plan, IReadOnlyCollection<string
             return "its maxSurge is 0";
         if ((bool?)spec["paused"] == true)
             return "it is paused";
-        if (workload.Id.Namespace == "kube-system" && BackgroundAddOns.Contains(workload.Id.Name))
+        if (IsInBackground(workload.Id))
             return "this add-on serves no traffic of your applications";
 
         return AutoscalerExemption(workload) ?? OptOutOf(workload);
@@ -180,7 +183,7 @@ internal sealed class DrainForecast(ClusterPlan plan, IReadOnlyCollection<string
             if (Exemption(workload) is null)
                 return Moves(workload, reason);
 
-            return Moves(workload, $"{reason}, and no budget makes the next drain wait for a starting replica") with { MayHaveGap = true };
+            return Moves(workload, $"{reason}, and no budget keeps one of them ready") with { MayHaveGap = true };
         }
 
         if (obstacle is null)

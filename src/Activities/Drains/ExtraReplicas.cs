@@ -3,15 +3,13 @@ using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
 using Masterplan.Activities.Workloads;
 
 namespace Masterplan.Activities.Drains;
 
 /// <summary>One attempt of one drain: holds back a Deployment's pods until another replica serves, and adds one if there is none.</summary>
-internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Node node)
+internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Node node, LastReplicas last)
 {
-    private const string SinceProperty = "ReplicaAwaitedSince";
     private const string GivenUpProperty = "ReplicaGivenUp";
 
     private readonly DrainRecords _records = scope.Service<DrainRecords>();
@@ -129,7 +127,7 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
         if (workload.Budget?.AllowsNow == false || !await IsServedElsewhereAsync(workload))
             return await WaitAsync(workload, isOwn ? extra : null);
 
-        scope.Context.SetProperty($"{SinceProperty} {workload.Id}", "");
+        AwaitedWorkloads.EndWait(scope.Context, workload.Id);
         if (isOwn)
             Raised.Add(workload.Id);
         return null;
@@ -145,6 +143,8 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
         }
 
         if (workload.Budget?.KeepsOneOf(workload.Replicas) == true || await IsServedElsewhereAsync(workload))
+            return null;
+        if (await last.IsAcceptedAsync(workload.Id))
             return null;
         if (!hasRoom && !Elsewhere(workload).Any(pod => pod.Spec.NodeName is not null))
             return null;
@@ -225,15 +225,19 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
 
     private async Task<string?> WaitAsync(Workload workload, ExtraReplica? extra)
     {
-        var waited = TrackWait(workload.Id);
+        var waited = AwaitedWorkloads.TrackWait(scope.Context, workload.Id);
         var minutes = scope.Plan.Spec.Maintenance.ExtraReplicaMinutes;
         var patience = TimeSpan.FromMinutes(minutes) + TimeSpan.FromSeconds(MinReadySeconds(workload));
         if (waited < patience)
             return Awaited(workload);
 
+        var objection = await last.ObjectAsync(workload.Id);
         if (extra is not null)
             await RestoreAsync(scope, api, extra);
+        if (objection is not null)
+            throw objection;
 
+        AwaitedWorkloads.EndWait(scope.Context, workload.Id);
         scope.Context.SetProperty($"{GivenUpProperty} {workload.Id}", _name);
         scope.Warn($"No other replica of {workload.Id} was ready after {minutes} min{Cause(workload)}. "
             + $"The drain of '{_name}' continues without one.");
@@ -242,42 +246,14 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
         return Awaited(workload);
     }
 
-    private TimeSpan TrackWait(WorkloadId id)
-    {
-        var property = $"{SinceProperty} {id}";
-        var spent = DurableActivity.Spent(scope.Context);
-        var noted = scope.Context.GetProperty<string>(property);
-        if (!TimeSpan.TryParse(noted, CultureInfo.InvariantCulture, out var since))
-        {
-            since = spent;
-            scope.Context.SetProperty(property, since.ToString("c", CultureInfo.InvariantCulture));
-        }
-
-        return spent - since;
-    }
-
     private bool IsGivenUp(WorkloadId id) =>
         scope.Context.GetProperty<string>($"{GivenUpProperty} {id}") is not null;
 
     private string Awaited(Workload workload) =>
         $"{workload.Id} waits for a ready replica on another node{Cause(workload)}";
 
-    private string Cause(Workload workload)
-    {
-        foreach (var pod in Elsewhere(workload).Where(pod => !Workload.IsReady(pod)))
-        {
-            var unscheduled = (pod.Status?.Conditions ?? [])
-                .FirstOrDefault(condition => condition is { Type: "PodScheduled", Status: "False" });
-            var waiting = (pod.Status?.ContainerStatuses ?? [])
-                .Select(container => container.State?.Waiting?.Reason)
-                .FirstOrDefault(reason => reason is not (null or "ContainerCreating" or "PodInitializing"));
-
-            if ((unscheduled?.Message ?? waiting) is { } why)
-                return $" (pod '{pod.Name()}' is {pod.Status?.Phase}: {why.TrimEnd('.')})";
-        }
-
-        return "";
-    }
+    private string Cause(Workload workload) =>
+        StartObstacles.Of(Elsewhere(workload)) is { } obstacle ? $" ({obstacle})" : "";
 
     /// <summary>Pods on nodes that Masterplan has cordoned are about to be evicted too.</summary>
     private IEnumerable<V1Pod> Elsewhere(Workload workload) =>

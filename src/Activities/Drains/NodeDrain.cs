@@ -44,7 +44,9 @@ internal static class NodeDrain
             return announcing;
 
         var leaving = FoundAtStart(scope.Context, pods);
-        var extras = new ExtraReplicas(scope, api, node);
+        var last = new LastReplicas(scope, api, new(node, forGood));
+        var extras = new ExtraReplicas(scope, api, node, last);
+        AwaitedWorkloads.Note(scope, []);
         var held = await extras.AdvanceAsync(leaving);
         if (leaving.Count == 0)
         {
@@ -54,12 +56,14 @@ internal static class NodeDrain
 
         var due = leaving
             .Where(pod => pod.Metadata.DeletionTimestamp is null)
-            .Where(pod => !held.ContainsKey(WorkloadId.Of(pod)));
-        var (evicted, refusal) = await EvictAsync(scope, api, name, [.. due]);
+            .Where(pod => !held.ContainsKey(WorkloadId.Of(pod)))
+            .ToList();
+        var kept = await last.KeepAsync(due);
+        var (evicted, refusal) = await EvictAsync(scope, api, name, [.. due.Except(kept.Keys)]);
         if (evicted.Count > 0)
             DurableActivity.RenewDeadline(scope.Context);
 
-        refusal ??= held.Values.FirstOrDefault();
+        refusal ??= held.Values.Concat(kept.Values).FirstOrDefault();
         if (refusal is null && forGood && !node.IsReady())
         {
             await extras.AdvanceAsync([]);

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Text.Json.Serialization;
 using Masterplan.Activities.Claims;
 using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Drains;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Frames;
 using Masterplan.Activities.Gates;
@@ -38,6 +39,7 @@ public sealed class NodeTurn : Frame, ICatchesFaults
     private readonly PassGate _gate = new() { Id = "Gate" };
     private readonly UncordonNode _uncordon = new() { Id = "Uncordon", Node = new("") };
     private readonly GiveRebootLockBack _rebootUnlock = new() { Id = "RebootUnlock", Node = new("") };
+    private readonly WaitForWorkloads _workloads = new() { Id = "Workloads" };
 
     private readonly WaitForNodeReturn _return = new()
     {
@@ -51,7 +53,7 @@ public sealed class NodeTurn : Frame, ICatchesFaults
     [
         _hooksBefore, _lockAgain, _beginAgain, _hooksAfter,
         _worker, _lock, _briefLock, _begin, _successor, _rebootLock, _drain, _lastDrain,
-        _return, _gate, _uncordon, _rebootUnlock,
+        _return, _gate, _uncordon, _rebootUnlock, _workloads,
     ];
 
     bool ICatchesFaults.Catches(ActivityExecutionContext context, ActivityExecutionContext child) =>
@@ -119,6 +121,7 @@ public sealed class NodeTurn : Frame, ICatchesFaults
             (_gate, !rules.Removes && rules.PassesGate),
             (_uncordon, rules.Uncordons),
             (_rebootUnlock, rules.Reboots),
+            (_workloads, isOutermost),
             (_hooksAfter, hasHooks),
         ];
     }

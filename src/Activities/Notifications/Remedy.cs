@@ -17,6 +17,7 @@ public sealed record Remedy(string When, string? ByHand, IReadOnlyList<IReadOnly
     public const string MostMastersLost = "most-masters-lost";
     public const string EtcdFull = "etcd-full";
     public const string BudgetBlocks = "budget-blocks";
+    public const string PullRefused = "pull-refused";
     public const string WebhookDown = "webhook-down";
     public const string QuotaReached = "quota-reached";
     public const string SpecIsWrong = "spec-is-wrong";

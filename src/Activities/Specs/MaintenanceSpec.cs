@@ -32,7 +32,7 @@ public sealed record MaintenanceSpec
     [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
     public bool ExtraReplicas { get; init; } = true;
 
-    [Description("How many minutes a drain waits for an extra replica before it continues without one, 1 to 45.")]
+    [Description("How many minutes a run waits for an extra replica, or for a moved pod that cannot start, 1 to 45.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
     public int ExtraReplicaMinutes { get; init; } = 5;
 }

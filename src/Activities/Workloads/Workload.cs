@@ -138,7 +138,7 @@ internal sealed record Workload(WorkloadId Id, IReadOnlyList<V1Pod> Pods)
         return new($"{target?["kind"]}", NamespaceOf(autoscaler), $"{target?["name"]}");
     }
 
-    private static bool IsShared(JsonObject claim)
+    public static bool IsShared(JsonObject claim)
     {
         var modes = claim["spec"]?["accessModes"] as JsonArray ?? [];
         return modes.Any(mode => $"{mode}" is "ReadWriteMany" or "ReadOnlyMany");

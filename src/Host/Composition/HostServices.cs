@@ -68,6 +68,7 @@ internal static class HostServices
         .AddSingleton<IWorkflowCancellationHandler, RunEnds>()
         .AddSingleton<IWorkflowCancellationHandler, RunGoals>()
         .AddSingleton<IWorkflowCancellationHandler, GateCleanup>()
+        .AddSingleton<IWorkflowCancellationHandler, MoveCleanup>()
         .AddSingleton<IWorkflowCancellationHandler, HealthJobCleanup>()
         .AddSingleton<IWorkflowCancellationHandler, ApplyParts>()
         .AddSingleton<IWorkflowCancellationHandler, BucketRecords>()
@@ -86,6 +87,7 @@ internal static class HostServices
         .AddSingleton<IAbandonedBodyHandler, BodyEnds>()
         .AddSingleton<OwnCancels>()
         .AddSingleton<IActivitySkipHandler, GateCleanup>()
+        .AddSingleton<IActivitySkipHandler, MoveCleanup>()
         .AddSingleton<IActivitySkipHandler, RunEnds>()
         .AddHooks();
 

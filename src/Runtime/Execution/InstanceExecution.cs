@@ -177,8 +177,16 @@ internal sealed class InstanceExecution(
 
     private async Task SkipAsync(ActivityExecutionContext context)
     {
+        var handlers = workflow.ServiceProvider.GetServices<IActivitySkipHandler>().ToList();
+        if (handlers.Find(handler => handler.Repeats(context)) is { } repeating)
+        {
+            await TryReleaseAsync(() => repeating.OnSkippingAsync(context));
+            Retry(context);
+            return;
+        }
+
         workflow.Checkpoint.Resolved.Add((context.Id, "Skipped"));
-        foreach (var handler in workflow.ServiceProvider.GetServices<IActivitySkipHandler>())
+        foreach (var handler in handlers)
             await TryReleaseAsync(() => handler.OnSkippingAsync(context));
         await invoker.SkipAsync(context);
     }

@@ -43,7 +43,7 @@ public sealed class ReleasedWorkflowsTests
         var ours = host.Services.GetRequiredService<IActivityRegistry>().Descriptors.Where(one => one.Namespace == "Masterplan").ToList();
         var inputs = ours.SelectMany(one => one.Inputs.Where(input => !input.IsBrowsable).Select(input => $"{one.Name}.{input.Name}"));
 
-        string[] ofLoop = ["OperationFrame", "NodeTurn", "BeginNodeTurn", "WaitForNodeReturn"];
+        string[] ofLoop = ["OperationFrame", "NodeTurn", "BeginNodeTurn", "WaitForNodeReturn", "WaitForWorkloads"];
         string[] ofHooks = ["RunHooksBefore", "RunHooksAfter", "RunDetachedHooks"];
         ours.Where(one => !one.IsBrowsable).Select(one => one.Name).ShouldBe(["PrepareNode", "StopControlPlane", .. ofLoop, .. ofHooks], ignoreOrder: true);
         inputs.ShouldBe(["LowerWorkers.Workers", "RestartAgents.Node", "RestoreEtcd.Node", "StageEtcdRestore.Node"], ignoreOrder: true);

@@ -76,6 +76,12 @@ public sealed class Records : IAsyncDisposable
     }
 
     /// <summary>The store of secrets, to change what lies in it.</summary>
+    public List<string> Documents()
+    {
+        using var database = Databases.CreateDbContext();
+        return [.. database.Documents.Select(row => row.Name)];
+    }
+
     public SecretStore OpenSecrets() => new(Databases, DataProtectionProvider.Create(new DirectoryInfo(keys), builder => builder.SetApplicationName("masterplan")).CreateProtector("masterplan.secrets"));
 
     /// <summary>The public half of the key that opens a cluster's nodes.</summary>

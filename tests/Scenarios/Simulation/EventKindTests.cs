@@ -40,6 +40,7 @@ public sealed class EventKindTests
         "'tools' | has succeeded | an autoscaler | bootstrap has succeeded")]
     [InlineData(1, "foreign-release; foreign-release; exported-secret; local-volume; local-volume",
         "other team's release | which ends with 2 | worker-remove has succeeded")]
+    [InlineData(1, "pulls-refused; pulls-refused", "refuses all pulls | is suspended | maintenance has succeeded")]
     [InlineData(1, "lone-webhook; lone-webhook", "checks its own pods | maintenance has succeeded")]
     [InlineData(3, "backup; api-address cancel@4; masters-lost; api-address host-killed@9",
         "closes the API | was cancelled | recovery has succeeded | opens the API | bootstrap has succeeded")]

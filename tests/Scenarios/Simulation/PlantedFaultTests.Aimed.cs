@@ -212,6 +212,23 @@ public sealed partial class PlantedFaultTests
 
     [Fact]
     [Trait("Length", "long")]
+    [Trait(Breaks, "replica")]
+    public Task Last_replica_that_is_deleted_while_pulls_fail_is_found() =>
+        ShouldBreakAsync("The last working pod", Planted(async trial =>
+        {
+            await trial.HappenAsync("pulls-refused");
+            await trial.Pacer.StayAsync(TimeSpan.FromMinutes(1));
+            await trial.HappenAsync("pulls-refused");
+            await trial.Pacer.FinishWorkAsync();
+            foreach (var pod in RegistryEvents.PodsOf(trial.Scene))
+            {
+                trial.Scene.Workloads.Delete("pods", $"{pod["metadata"]!["name"]}");
+                await trial.Pacer.StayAsync(TimeSpan.FromSeconds(10));
+            }
+        }));
+
+    [Fact]
+    [Trait("Length", "long")]
     [Trait(Breaks, "foreign")]
     public Task Deleted_machine_of_another_team_is_found() =>
         ShouldBreakAsync("of another team", Planted(async trial =>

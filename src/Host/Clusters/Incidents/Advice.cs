@@ -151,6 +151,13 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
         [nameof(Activities.Hooks.HookException)] =
             "Remove the cause that the message names, or publish a corrected workflow for the hook. "
             + "A retry runs the hook again, and a skip continues without it.",
+        [nameof(Activities.Drains.WorkloadException)] = new(
+            "Remove the cause that the message names; `kubectl describe pod` shows more. "
+            + "To accept that this run interrupts the named workloads, use `runs skip` instead of a retry. "
+            + "The run then still drains and changes each node.",
+            Remedy.Work(Remedy.PullRefused, "Correct the image, or the login of its registry."),
+            RepairWebhook,
+            RollBack),
         [nameof(Activities.Runbooks.RunbookException)] =
             "Remove the cause that the message names. "
             + "A retry runs the step again, and a skip continues without it. "
@@ -275,6 +282,7 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
         ["Approvals"] = "Check that Masterplan's database answers. "
             + "`masterplan approvals` lists the open approvals.",
         ["Cloud"] = Cloud,
+        ["Drains"] = Api,
         ["Drills"] = new(
             "A master needs free memory and disk for the copy, "
             + "and must reach the registry of the API server's image.",

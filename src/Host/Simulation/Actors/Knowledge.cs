@@ -69,6 +69,7 @@ internal sealed class Knowledge(Terminal terminal)
         Remedy.MostMastersLost => HasLostMostMasters(),
         Remedy.EtcdFull => Faults.Any(fault => fault.Key.Split('/') is ["etcd", _, "space"]),
         Remedy.BudgetBlocks => message.Contains("budget", StringComparison.OrdinalIgnoreCase),
+        Remedy.PullRefused => Mentions(message, "ImagePullBackOff"),
         Remedy.WebhookDown => Mentions(message, "webhook"),
         Remedy.QuotaReached => Mentions(message, "quota"),
         Remedy.UpdateIsSound => !HasBadUpdate,

@@ -2,6 +2,7 @@ using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Specs;
 using Masterplan.Host.Clusters.Notifications;
 using Masterplan.Host.Clusters.Status;
+using Masterplan.Host.Simulation.Events;
 using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Virtual;
@@ -153,6 +154,9 @@ internal sealed class Operator(Scene scene, Pacer pacer)
                 break;
             case Remedy.BudgetBlocks:
                 DeleteMentioned("poddisruptionbudgets", message);
+                break;
+            case Remedy.PullRefused:
+                RegistryEvents.LogIn(scene);
                 break;
             case Remedy.WebhookDown:
                 DeleteMentioned(Workloads.Webhooks, message);

@@ -19,6 +19,9 @@ internal sealed record Promise(string Id, string Text)
     public static Promise Lock { get; } =
         new("lock", "No node is disrupted while somebody else holds the lock.");
 
+    public static Promise Replica { get; } =
+        new("replica", "No run takes the last working replica while its successor cannot start.");
+
     public static Promise Data { get; } =
         new("data", "No acknowledged write or volume is lost, unless an accepted plan named the loss.");
 

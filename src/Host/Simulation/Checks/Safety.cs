@@ -18,6 +18,7 @@ internal sealed class Safety
     private readonly Unattended _unattended;
     private readonly Possessions _possessions;
     private readonly Successors _successors;
+    private readonly LastReplica _lastReplica;
     private readonly Traffic _traffic;
     private readonly Dictionary<(Guid, string), DateTimeOffset> _badSince = [];
     private IReadOnlyList<NodeState> _nodes = [];
@@ -34,6 +35,7 @@ internal sealed class Safety
         _unattended = new(scene);
         _possessions = new(scene);
         _successors = new(scene);
+        _lastReplica = new(scene);
         _traffic = new(scene);
         Goals.Watch(scene);
         scene.Terminal.Accepted += typed =>
@@ -69,6 +71,7 @@ internal sealed class Safety
         _availability.Check(changes, _nodes);
         _unattended.Check(changes);
         _successors.Check(_nodes);
+        _lastReplica.Check(_nodes);
         Changed?.Invoke(changes, _nodes);
     }
 

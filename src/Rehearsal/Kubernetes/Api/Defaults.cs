@@ -93,9 +93,10 @@ public static class Defaults
         spec["terminationGracePeriodSeconds"] ??= 30;
         spec["securityContext"] ??= new JsonObject();
         foreach (var container in spec.Items("containers"))
-            container["imagePullPolicy"] ??= (container.Text("image") ?? "").EndsWith(":latest", StringComparison.Ordinal) ? "Always"
-                : "IfNotPresent";
+            container["imagePullPolicy"] ??= IsLatest(container.Text("image") ?? "") ? "Always" : "IfNotPresent";
     }
+
+    private static bool IsLatest(string image) => image.Split('/')[^1].Split(':') is [_] or [_, "latest"];
 
     private static void Service(ApiCluster cluster, JsonObject value)
     {

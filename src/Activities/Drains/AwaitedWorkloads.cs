@@ -1,0 +1,62 @@
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workloads;
+
+namespace Masterplan.Activities.Drains;
+
+/// <summary>The workloads that hold up a step. A skip of the step accepts them in this document.</summary>
+internal sealed record AwaitedWorkloads(string Document, IReadOnlyList<WorkloadId> Workloads)
+{
+    private const string Property = "AwaitedWorkloads";
+    private const string SinceProperty = "ReplicaAwaitedSince";
+
+    /// <summary>The further time for a pod that shows no fault, such as a database that replays its log.</summary>
+    private static readonly TimeSpan SlowStart = TimeSpan.FromMinutes(20);
+
+    public static AwaitedWorkloads? Of(ActivityExecutionContext context) =>
+        context.GetProperty<string>(Property) is [_, ..] json
+            ? JsonSerializer.Deserialize<AwaitedWorkloads>(json)
+            : null;
+
+    public static void Note(ClusterScope scope, IReadOnlyList<WorkloadId> workloads)
+    {
+        var awaited = new AwaitedWorkloads(MovedWorkloads.DocumentOf(scope), workloads);
+        if (workloads.Count > 0)
+            scope.Context.SetProperty(Property, JsonSerializer.Serialize(awaited));
+        else if (Of(scope.Context) is not null)
+            scope.Context.SetProperty(Property, "");
+    }
+
+    /// <summary>Why a workload lacks replicas, and whether the step has waited long enough for them.</summary>
+    public static async Task<(string Cause, bool IsOverdue)> ExplainAsync(
+        ClusterScope scope, KubernetesApi api, LiveReplicas replicas)
+    {
+        var patience = TimeSpan.FromMinutes(scope.Plan.Spec.Maintenance.ExtraReplicaMinutes);
+        var waited = TrackWait(scope.Context, replicas.Id);
+        if (await replicas.ObstacleAsync(api, scope.CancellationToken) is { } obstacle)
+            return (obstacle.TrimEnd('.'), waited >= patience);
+
+        var cause = replicas.Starting is [var pod, ..]
+            ? $"pod '{pod.Metadata.Name}' is not ready"
+            : "no new pod is available";
+        return (cause, waited >= patience + SlowStart);
+    }
+
+    public static TimeSpan TrackWait(ActivityExecutionContext context, WorkloadId id)
+    {
+        var property = $"{SinceProperty} {id}";
+        var spent = DurableActivity.Spent(context);
+        if (TimeSpan.TryParse(context.GetProperty<string>(property), CultureInfo.InvariantCulture, out var since))
+            return spent - since;
+
+        context.SetProperty(property, spent.ToString("c", CultureInfo.InvariantCulture));
+        return TimeSpan.Zero;
+    }
+
+    public static void EndWait(ActivityExecutionContext context, WorkloadId id) =>
+        context.SetProperty($"{SinceProperty} {id}", "");
+}
+
+internal sealed class WorkloadException(string message)
+    : MasterplanException(message, isTransient: false, exitCode: 15);
