@@ -165,7 +165,7 @@ public sealed class OsMaintenanceTests
         foreach (var reboot in (await records.TreeAsync(run)).Where(instance => instance.DefinitionId == "node-reboot"))
         {
             var steps = await records.Instances.ExecutionsAsync(reboot.Id);
-            spans.Add((steps.Single(step => step.ActivityId == "TakeRebootLock").StartedAt, steps.Single(step => step.ActivityId == "GiveRebootLockBack").CompletedAt!.Value));
+            spans.Add((steps.Single(step => step.ActivityId == "Turn.RebootLock").StartedAt, steps.Single(step => step.ActivityId == "Turn.RebootUnlock").CompletedAt!.Value));
         }
 
         spans.Count.ShouldBe(nodes);

@@ -66,6 +66,24 @@ public sealed class SafeguardTests
         steps.Intersect(["TakeRebootLock", "Turn.Drain", "Drain", "Reboot"]).ShouldBe(order.Split(' '));
     }
 
+    [Fact]
+    public async Task A_run_does_not_continue_in_a_version_whose_drain_it_has_passed()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        var edited = Released(Release04, "node-reboot");
+        edited.Step("EtcdHealthy")["etcdCluster"]!["expression"]!["value"] = "typo";
+        await PublishAsync(stage, edited);
+        (await stage.RunAsync("rehearsal", "os-update")).ShouldSucceed();
+        var run = (await stage.RunAsync("maintenance", "demo", "--now")).ShouldExitWith(3).Run;
+        await PublishAsync(stage, Released(Release04, "node-reboot").Without("Drain"));
+
+        var refused = await stage.RunAsync("runs", "retry", run, "--latest");
+
+        refused.Errors.ShouldContain("'Drain' is a safeguard that the run still needs");
+        (await stage.ChangesAsync(run)).ShouldBeEmpty();
+    }
+
     [Theory]
     [InlineData("worker-replace demo demo-worker-1")]
     [InlineData("maintenance demo --now")]

@@ -21,6 +21,11 @@ public abstract class Frame : Activity, IFrame, IUnplanned
     [JsonIgnore]
     public abstract IEnumerable<IActivity> Steps { get; }
 
+    /// <summary>The frame leaves these to a drawing that has them, because its author may need steps before them.</summary>
+    private protected abstract IEnumerable<IActivity> Drawable { get; }
+
+    bool IFrame.StandsInFor(string type) => !Drawn.Contains(type) && Drawable.Any(step => step.Type == type);
+
     bool IComposite.Supplies(IActivity step, string input) => false;
 
     ValueTask IComposite.ScheduleAsync(ActivityExecutionContext context) => ExecuteAsync(context);
@@ -46,9 +51,6 @@ public abstract class Frame : Activity, IFrame, IUnplanned
 
     /// <summary>All steps and the body. The order is the same on each call.</summary>
     private protected abstract (IActivity? Step, bool IsDue)[] OrderOf(ActivityExecutionContext context);
-
-    /// <summary>The author of a drawing may need steps before its lock or its drain.</summary>
-    private protected bool IsDrawn(IActivity step) => Drawn.Contains(step.Type);
 
     private protected ValueTask BeginAsync(ActivityExecutionContext context)
     {
@@ -78,7 +80,9 @@ public abstract class Frame : Activity, IFrame, IUnplanned
         var next = rest
             .Where(item => item.IsDue)
             .Select(item => item.Step)
-            .FirstOrDefault(step => step is not null && Safeguards.Mutated.Value != $"{Around}/{step.Id}");
+            .OfType<IActivity>()
+            .Except(Drawable.Where(step => Drawn.Contains(step.Type)))
+            .FirstOrDefault(step => Safeguards.Mutated.Value != $"{Around}/{step.Id}");
         return next is null ? EndAsync(context) : ScheduleAsync(context, next);
     }
 }

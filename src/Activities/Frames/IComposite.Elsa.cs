@@ -1,5 +1,6 @@
-namespace Masterplan.Activities.Frames;
+namespace Masterplan.Activities;
 
+// In the root namespace, it hides Elsa's interface of the same name.
 /// <summary>Only our runtime uses it. Elsa finds the steps of an activity in its public properties.</summary>
 internal interface IComposite
 {
@@ -13,4 +14,6 @@ internal interface IComposite
 internal interface IFrame : IComposite
 {
     const string IsLateKey = "HasLateFrames";
+
+    bool StandsInFor(string type);
 }

@@ -56,6 +56,8 @@ public sealed class NodeTurn : Frame, ICatchesFaults
         _return, _gate, _uncordon, _rebootUnlock, _workloads,
     ];
 
+    private protected override IEnumerable<IActivity> Drawable => [_rebootLock, _drain, _lastDrain];
+
     bool ICatchesFaults.Catches(ActivityExecutionContext context, ActivityExecutionContext child) =>
         LoopOf(context) is { } loop && child.Activity == loop.Body && loop.ContinuesPastFailure(context);
 
@@ -100,7 +102,6 @@ public sealed class NodeTurn : Frame, ICatchesFaults
         // Otherwise, the turn is a part of another turn of the same node, as a removal is of a replacement.
         var isOutermost = !context.GetProperty<bool>(IsNestedKey);
         var hasHooks = isOutermost && context.GetProperty<bool>(HasHooksKey);
-        var drains = rules.Drains && !IsDrawn(_drain);
         return
         [
             (_worker, rules.RefusesMasters),
@@ -113,9 +114,9 @@ public sealed class NodeTurn : Frame, ICatchesFaults
             // A hook may take hours, in which the run lends its lock and etcd may lose a member.
             (_lockAgain, hasHooks),
             (_beginAgain, hasHooks),
-            (_rebootLock, rules.Reboots && !IsDrawn(_rebootLock)),
-            (_drain, drains && !rules.Removes),
-            (_lastDrain, drains && rules.Removes),
+            (_rebootLock, rules.Reboots),
+            (_drain, rules.Drains && !rules.Removes),
+            (_lastDrain, rules.Drains && rules.Removes),
             (body, true),
             (_return, !rules.Removes),
             (_gate, !rules.Removes && rules.PassesGate),

@@ -13,6 +13,8 @@ namespace Masterplan.Activities.Frames;
     DisplayName = "Operation")]
 public sealed class OperationFrame : Frame
 {
+    private const string IsUnattendedKey = "IsUnattended";
+
     private readonly AcquireDisruptionLock _lock = LockStep("Lock", TimeSpan.FromDays(1));
     private readonly AcquireDisruptionLock _briefLock = LockStep("BriefLock", TimeSpan.FromMinutes(30));
     private readonly NoteBaseline _baseline = new() { Id = "Baseline" };
@@ -37,6 +39,8 @@ public sealed class OperationFrame : Frame
     public override IEnumerable<IActivity> Steps =>
         [_lock, _briefLock, _baseline, _newNodes, _tryNewNodes, _spread, _release, _bucket, _wait, _tryWait, _gate];
 
+    private protected override IEnumerable<IActivity> Drawable => [_lock, _briefLock];
+
     private OperationRules Rules => Safeguards.Operations[Around];
 
     internal static SpreadAddOns SpreadStep() => new()
@@ -49,6 +53,11 @@ public sealed class OperationFrame : Frame
 
     protected override ValueTask ExecuteAsync(ActivityExecutionContext context)
     {
+        // Elsa forgets these inputs at the first wait, because no workflow declares them.
+        context.TryGetWorkflowInput<bool>("Unattended", out var isUnattended);
+        var isScheduled = Rules.HasSchedule && InputOf(context, "ParentInstanceId").Length > 0;
+        context.SetProperty(IsUnattendedKey, isUnattended || isScheduled);
+
         NotePurpose(context, Rules.LockPurpose ?? "");
         PassGate.CountNewNodesFromNow(context);
         return BeginAsync(context);
@@ -60,7 +69,7 @@ public sealed class OperationFrame : Frame
         if (Rules.HasSchedule && InputOf(context, "Cluster").Length == 0)
             return [(Body, true)];
 
-        var locks = Rules.LockPurpose is not null && !IsDrawn(_lock);
+        var locks = Rules.LockPurpose is not null;
         var isPart = ClusterScope.RunOf(context) != context.WorkflowExecutionContext.Id;
         var waits = Rules.WaitsForControlPlane && !(isPart && Rules.ChangesOnlyWorkers);
         var onlyWarns = !isPart && OnlyWarns(context);
@@ -96,11 +105,9 @@ public sealed class OperationFrame : Frame
     /// <summary>A suspended run of the autoscaler or of a schedule would stop all that follow.</summary>
     private bool OnlyWarns(ActivityExecutionContext context)
     {
-        context.TryGetWorkflowInput<bool>("Unattended", out var isUnattended);
-        var isScheduled = Rules.HasSchedule && InputOf(context, "ParentInstanceId").Length > 0;
         var hasSkippedMasters = Rules.ChosenMasters is { } variable
             && context.GetVariable<object>(variable) is ICollection { Count: 0 };
-        return isUnattended || isScheduled || hasSkippedMasters;
+        return context.GetProperty<bool>(IsUnattendedKey) || hasSkippedMasters;
     }
 
     private ValueTask OnStepCompletedAsync(ActivityCompletedContext completed) => ContinueAfterAsync(completed);

@@ -11,4 +11,7 @@ public interface IFrame : IComposite
 
     /// <summary>The types of the steps that the drawing can reach.</summary>
     ICollection<string> Drawn { get; set; }
+
+    /// <summary>Whether the frame runs a step of this type before its body, only because the drawing lacks it.</summary>
+    bool StandsInFor(string type) => false;
 }

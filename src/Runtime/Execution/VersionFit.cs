@@ -15,7 +15,8 @@ internal sealed class VersionFit(WorkflowExecutionContext workflow, WorkflowGrap
         if (lost.Count > 0)
             return lost.Select(step => About(step.ActivityNode, "is active, but was removed, replaced or moved")).Distinct();
 
-        return contexts.SelectMany(context => OfStep(context, target.FindByNodeId(context.NodeId)!)).Distinct();
+        var ofSteps = contexts.SelectMany(context => OfStep(context, target.FindByNodeId(context.NodeId)!));
+        return ofSteps.Concat(OfFrames()).Distinct();
     }
 
     private static string About(ActivityNode step, string problem) => $"The step '{step.ShownName}' {problem}.";
@@ -56,6 +57,13 @@ internal sealed class VersionFit(WorkflowExecutionContext workflow, WorkflowGrap
         var json = Values.JsonOf(expression.Value);
         return json is "[]" or "\"[]\"" ? "" : json;
     }
+
+    /// <summary>The run is past the place at which a frame would stand in for a step that was removed.</summary>
+    private IEnumerable<string> OfFrames() =>
+        from frame in target.Root.Children.Select(node => node.Activity).OfType<IFrame>()
+        from step in workflow.Graph.OwnNodes
+        where frame.StandsInFor(step.Activity.Type) && !finished.Contains(step.NodeId)
+        select About(step, "is a safeguard that the run still needs, but was removed");
 
     private bool IsLost(ActivityExecutionContext context) => target.FindByNodeId(context.NodeId)?.Activity.Type != context.Activity.Type;
 
