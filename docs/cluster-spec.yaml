@@ -321,6 +321,9 @@ health:
 # Workflows that the server starts for this cluster, by schedule or on a finding.
 triggers: []
 
+# Workflows that run before and after a node's turn in every rolling change.
+hooks: []
+
 # How often both etcd clusters are backed up, and where to.
 backup:
   # A backup is taken when the last one is older than this many hours, 0 to 720; 0 takes none by schedule.
