@@ -28,7 +28,7 @@ public sealed class EditedWorkflowTests
 
     [Theory]
     [InlineData("cluster-upgrade", "Workers", "upgrade demo --to v1.37.1", "node 'demo-worker-1' runs v1.36.5 instead of v1.37.1")]
-    [InlineData("worker-remove", "RemoveNodes", "worker-remove demo --workers 1", "the cloud still has the instance 'demo-worker-2'")]
+    [InlineData("worker-remove", "RemoveNodes", "worker-remove demo --workers 1", "has 2 workers")]
     [InlineData("worker-add", "ConfigureWorkers WorkersReady", "worker-add demo --workers 3", "node 'demo-worker-3' has not joined")]
     [InlineData("cluster-backup", "BackUp", "backup demo", "cluster 'demo' has no new backup")]
     [InlineData("renewal-nodes", "ConfigureWorkers", "certificates demo --renew --all", "'demo-worker-1' still has its old certificates")]
@@ -40,6 +40,24 @@ public sealed class EditedWorkflowTests
         await RemoveAsync(stage, workflow, steps.Split(' '));
 
         (await stage.RunAsync(command.Split(' '))).ShouldExitWith(15).Summary["next"].ShouldContain(missed);
+    }
+
+    [Fact]
+    public async Task An_upgrade_that_leaves_out_a_worker_is_not_recorded_and_the_worker_is_a_finding()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        await RemoveAsync(stage, "cluster-upgrade", "Workers");
+
+        var run = (await stage.RunAsync("upgrade", "demo", "--to", "v1.36.6")).ShouldExitWith(15).Run;
+
+        (await StatusAsync()).ShouldMatch("(?s)'upgrade' stopped halfway.*is between v1.36.5 and v1.36.6");
+        (await stage.RunAsync("runs", "dismiss", run)).ShouldSucceed();
+        var dismissed = await StatusAsync();
+        dismissed.ShouldNotContain("stopped halfway");
+        dismissed.ShouldContain("'demo-worker-1' is v1.36.5 instead of v1.36.6");
+
+        async Task<string> StatusAsync() => (await stage.RunPlainAsync("status", "demo")).Output;
     }
 
     [Fact]

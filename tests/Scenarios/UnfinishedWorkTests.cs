@@ -29,4 +29,25 @@ public sealed class UnfinishedWorkTests
 
         async Task<bool> IsShownAsync() => (await remote.Host.Http.GetStringAsync("", Token)).Contains("stopped halfway");
     }
+
+    [Theory]
+    [InlineData("upgrade demo --to v1.36.6", "demo-worker-2", "backup demo", "rollback demo")]
+    [InlineData("worker-replace demo demo-worker-2", "Issue its certificates", "backup demo", "worker-remove demo --workers 1")]
+    [InlineData("certificates demo --rotate-encryption-key", "RewriteSecrets", "bootstrap demo", "runs dismiss RUN")]
+    public async Task Status_shows_a_cancelled_operation_until_it_is_settled(string command, string step, string other, string settling)
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(workers: 2);
+        using var running = stage.Start(command.Split(' '));
+        var run = (await running.NextAsync(line => line.Text.Contains(step)))!["run"];
+        (await stage.RunAsync("runs", "cancel", run)).ShouldSucceed();
+        (await running.EndAsync()).ShouldExitWith(14);
+
+        var succeeded = (await stage.RunAsync(other.Split(' '))).ShouldSucceed().Run;
+        (await stage.RunAsync("runs", "dismiss", succeeded)).Errors.ShouldContain("cannot be asked to dismiss");
+        (await stage.RunPlainAsync("status", "demo")).Output.ShouldContain($"runs dismiss {run}");
+
+        (await stage.RunAsync(settling.Replace("RUN", run).Split(' '))).ShouldSucceed();
+        (await stage.RunPlainAsync("status", "demo")).Output.ShouldNotContain("Attention");
+    }
 }

@@ -94,6 +94,7 @@ internal sealed class ClusterObserver(ClusterScope scope)
     {
         Runs = await scope.ActiveRunsAsync(),
         LockOwner = (await scope.DisruptionLock.FindAsync(scope.Cluster, scope.CancellationToken))?.Owner,
+        Version = (await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken))?.Version,
         Upgrade = scope.FindUpgrade(),
         AwaitedReboot = await AwaitedReboot.FindAsync(scope),
         UpdateTrials = await UpdateTrial.ListAsync(scope),

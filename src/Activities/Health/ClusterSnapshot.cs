@@ -68,6 +68,9 @@ internal sealed record ClusterSnapshot(ClusterPlan Plan, DateTimeOffset At)
     /// <summary>The run that holds the disruption lock.</summary>
     public string? LockOwner { get; init; }
 
+    /// <summary>The cluster's recorded version of Kubernetes.</summary>
+    public string? Version { get; init; }
+
     public UpgradeRecord? Upgrade { get; init; }
 
     public AwaitedReboot? AwaitedReboot { get; init; }

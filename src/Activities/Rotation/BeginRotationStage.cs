@@ -73,7 +73,7 @@ public sealed class BeginRotationStage : ClusterActivity, IPreviewed
         scope.Secrets.SaveEncryptionKeys(scope.Cluster, change(scope.Secrets.EncryptionKeys(scope.Cluster)));
 
     /// <summary>A node that has missed a stage would be locked out by the next one, so no skipped step gets past this check.</summary>
-    private static async Task<Progress?> CheckAsync(ClusterScope scope, INode node, bool isFirst)
+    internal static async Task<Progress?> CheckAsync(ClusterScope scope, INode node, bool isFirst)
     {
         if ((await scope.NodeAsync(node.Name)).ConfiguredAt is null)
             throw new NotYetException($"Node '{node.Name}' is not configured yet");

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Applications;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
@@ -21,8 +22,11 @@ public sealed class EndRotationStage : ClusterActivity, IUnplanned
             await Rollouts.WaitAsync(scope, new(scope, await scope.AnyApiServerAsync()), workloads);
         }
 
-        if (rotation.IssuedAt is null)
-            scope.Secrets.SaveRotation(scope.Cluster, rotation with { IssuedAt = scope.Clock.GetUtcNow() });
+        if (rotation.IssuedAt is not null)
+            return Progress.Done;
+
+        await scope.OnEachAsync(scope.Plan.AllNodes, node => BeginRotationStage.CheckAsync(scope, node, isFirst: false));
+        scope.Secrets.SaveRotation(scope.Cluster, rotation with { IssuedAt = scope.Clock.GetUtcNow() });
 
         return Progress.Done;
     }

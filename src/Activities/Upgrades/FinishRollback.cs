@@ -27,6 +27,8 @@ public sealed class FinishRollback : ClusterActivity, IUnplanned
 
         if (left.Count > 0)
             left = [.. left.Except(await AwayAsync(scope, left))];
+
+        left = [.. left.Union(await KubeletVersions.LackingAsync(scope, record.From))];
         if (left.Count > 0)
             throw new ConfigurationException($"The rollback of cluster '{scope.Cluster}'", "", "Steps were skipped, so parts of "
                 + $"{string.Join(", ", left)} do not have {record.From}. Cancel this run, and repeat the rollback.");

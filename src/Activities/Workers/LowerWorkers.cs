@@ -20,7 +20,7 @@ public sealed class LowerWorkers : ClusterActivity, IPreviewed
     {
         var cluster = await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken);
         var known = cluster!.ReadSpec().EditableYaml();
-        var next = WorkerRemoval.Without(scope.Plan, known, Removed(scope));
+        var next = WorkerRemoval.Without(scope.Plan, known, await DeletedAsync(scope));
         if (next != known)
             await scope.AcceptAsync(next);
 
@@ -28,6 +28,21 @@ public sealed class LowerWorkers : ClusterActivity, IPreviewed
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
+
+    /// <summary>Outside the spec, a machine would cost money unnoticed.</summary>
+    private async Task<List<string>> DeletedAsync(ClusterScope scope)
+    {
+        var deleted = new List<string>();
+        foreach (var worker in Removed(scope))
+        {
+            if (scope.Preview is null && await scope.FindInstanceAsync(worker) is { IsMade: true })
+                scope.Warn($"Worker '{worker}' stays in the spec, because its instance was not deleted.");
+            else
+                deleted.Add(worker);
+        }
+
+        return deleted;
+    }
 
     private IReadOnlyCollection<string> Removed(ClusterScope scope)
     {

@@ -30,7 +30,7 @@ internal static class RunsCommand
         command.Subcommands.Add(CommonOptions.Create("list", $"List the newest {Shown} runs.", filters).Asking(ListAsync));
         command.Subcommands.Add(Show());
         foreach (var action in RunAction.All.Where(action => action.Variant is null))
-            command.Subcommands.Add(Steer(action));
+            command.Subcommands.Add(action == RunAction.Dismiss ? Dismiss(action) : Steer(action));
         return command.Asking(ListAsync);
     }
 
@@ -40,6 +40,14 @@ internal static class RunsCommand
         {
             var detail = await host.GetAsync<RunDetail>($"api/runs/{await ResolveAsync(host, parsed, token)}", token);
             parsed.Print([detail], () => RunDetailText.Write(detail));
+        });
+
+    private static Command Dismiss(RunAction action) =>
+        new Command(action.Name, action.Summary) { Id, CommonOptions.Server }.Asking(async (host, parsed, token) =>
+        {
+            var run = await ResolveAsync(host, parsed, token);
+            var links = await host.PostAsync<JsonObject>($"api/runs/{run}/{action.Name}", new { }, token);
+            parsed.Print(links, $"Run {run} is dismissed.");
         });
 
     private static Command Steer(RunAction action)

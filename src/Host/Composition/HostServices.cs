@@ -158,6 +158,8 @@ internal static class HostServices
         .AddSingleton<IOperations, WorkflowOperations>()
         .AddSingleton<UpgradeCheck>()
         .AddSingleton<ClusterStatusReader>()
+        .AddSingleton<UnfinishedWork>()
+        .AddSingleton<DismissedRuns>()
         .AddSingleton<ClusterWatch>()
         .AddSingleton<RebootSurvey>()
         .AddSingleton<KnownSecrets>()

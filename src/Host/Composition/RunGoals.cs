@@ -31,7 +31,9 @@ internal sealed class RunGoals(IServiceProvider services, ApplyParts parts) : IW
         if (await scope.FindAsync() is null)
             return null;
 
-        return await operation.MissedAsync(scope) ?? await MissedLiveAsync(instance, operation, scope, warn);
+        var recorded = await operation.MissedAsync(scope);
+        var live = await MissedLiveAsync(instance, operation, scope, warn);
+        return recorded is null || live is null ? recorded ?? live : $"{recorded}, and {live}";
     }
 
     /// <summary>A person who skips a step accepts that its work stays undone.</summary>
@@ -49,7 +51,11 @@ internal sealed class RunGoals(IServiceProvider services, ApplyParts parts) : IW
 
         var tree = await RunDetail.ReadTreeAsync(scope.Get<IRunHistory>(), instance.Id, scope.CancellationToken);
         var hasSkippedStep = tree.Incidents.Any(incident => incident.Resolution == "Skipped");
-        return hasSkippedStep ? null : missed;
+        if (!hasSkippedStep)
+            return missed;
+
+        warn($"A step was skipped, and {missed}.");
+        return null;
     }
 
     /// <summary>A run for all clusters calls its own workflow for each, and continues after a failed check.</summary>

@@ -11,7 +11,6 @@ internal static class PageServices
         .AddSingleton<NamedRuns>()
         .AddSingleton<RunStarters>()
         .AddSingleton<RunsWithWork>()
-        .AddSingleton<UnfinishedWork>()
         .AddSingleton<RunVerdicts>()
         .AddSingleton<OwnWorkflows>()
         .AddSingleton<ClusterActions>()

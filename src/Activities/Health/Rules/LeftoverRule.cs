@@ -2,7 +2,6 @@ using Masterplan.Activities.Claims;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Rules;
-using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
 
@@ -10,7 +9,7 @@ using Masterplan.Activities.Records;
 
 namespace Masterplan.Activities.Health.Rules;
 
-/// <summary>No run has left a node half built, half removed, or with the wrong version.</summary>
+/// <summary>No run has left a node half built or half removed.</summary>
 internal sealed class LeftoverRule : IHealthRule
 {
     public const string Unbuilt = "unbuilt";
@@ -18,7 +17,7 @@ internal sealed class LeftoverRule : IHealthRule
     public SnapshotParts Needs => SnapshotParts.Nodes | SnapshotParts.Records;
 
     public IEnumerable<Condition> Judge(ClusterSnapshot snapshot) =>
-        [OfUnreplaced(snapshot), OfUnbuilt(snapshot), .. Surplus(snapshot), .. LeftBehind(snapshot)];
+        [OfUnreplaced(snapshot), OfUnbuilt(snapshot), .. Surplus(snapshot)];
 
     /// <summary>A cancelled run may leave masters without a machine, or with one that has no data.</summary>
     private static Condition OfUnreplaced(ClusterSnapshot snapshot)
@@ -84,18 +83,5 @@ internal sealed class LeftoverRule : IHealthRule
             select new Condition($"surplus/{entry.Name}", "machine", entry.Name) { Kind = ConditionKind.Component }
                 .Fails("A removed master still exists", cause)
                 .AdviseCommand($"master-remove {plan.Name} --masters {plan.Masters.Count}", "deletes it");
-    }
-
-    private static IEnumerable<Condition> LeftBehind(ClusterSnapshot snapshot)
-    {
-        if (snapshot.Upgrade is not { Phase: UpgradePhase.RolledBack } rollback)
-            return [];
-
-        return
-            from node in snapshot.Built.Select(node => node.Name)
-            where snapshot.IsReady(node) && snapshot.FindNode(node)!.KubeletVersion() == rollback.To
-            select new Condition($"version/{node}", "kubelet", node) { Kind = ConditionKind.Component }
-                .Fails("A node has missed a rollback", $"'{node}' still has {rollback.To}.")
-                .AdviseCommand($"rollback {snapshot.Cluster}", $"takes it back to {rollback.From}");
     }
 }

@@ -4,7 +4,7 @@ using Masterplan.Runtime.Runs;
 namespace Masterplan.Host.Clusters.Runs;
 
 internal sealed record RunAction(string Name, string Label, string Summary, Func<RunLine, bool> IsOffered,
-    Func<IWorkflowRuntime, string, CancellationToken, Task> ActAsync)
+    Func<IWorkflowRuntime, string, CancellationToken, Task>? ActAsync)
 {
     /// <summary>Whether it also acts on other runs whose open incidents have the same cause.</summary>
     public bool IncludesAlike { get; init; }
@@ -35,6 +35,11 @@ internal sealed record RunAction(string Name, string Label, string Summary, Func
         Audited = "Cancel a run without its clean-up",
     };
 
+    /// <summary>The run is over, so the runtime has no part in it.</summary>
+    public static RunAction Dismiss { get; } = new(
+        "dismiss", "Dismiss", "Stops asking for attention for a cluster's failed or cancelled run.",
+        run => run is { Status: "failed" or "cancelled", Cluster: not null }, ActAsync: null);
+
     public static IReadOnlyList<RunAction> All { get; } =
     [
         RetryLatest,
@@ -51,5 +56,6 @@ internal sealed record RunAction(string Name, string Label, string Summary, Func
             "Ends the run and its child runs after their clean-ups, and releases its locks. A restore first reaches a safe point.",
             run => !run.IsOver, (runtime, run, token) => runtime.CancelAsync(run, token)),
         ForceCancel,
+        Dismiss,
     ];
 }

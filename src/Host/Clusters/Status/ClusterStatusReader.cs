@@ -15,6 +15,7 @@ using Masterplan.Host.Clusters.Backups;
 using Masterplan.Host.Clusters.Certificates;
 using Masterplan.Host.Clusters.Claims;
 using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Clusters.Upgrades;
 using Masterplan.Host.Setup;
 
@@ -36,6 +37,8 @@ internal sealed class ClusterStatusReader(
     ClaimBook claims,
     TimeProvider clock,
     DrainLeftovers leftovers,
+    UnfinishedWork unfinished,
+    DismissedRuns dismissed,
     IServiceProvider services)
 {
     public async Task<ClusterLook> LookAsync(string cluster, ClusterLook? earlier, CancellationToken cancellationToken)
@@ -56,13 +59,17 @@ internal sealed class ClusterStatusReader(
     {
         var plan = await registry.PlanAsync(cluster, cancellationToken);
         var status = await DescribeAsync(plan, look, cancellationToken);
-        status = status with { Apply = UnappliedSpec.Find(claims, cluster) };
+        if (UnappliedSpec.Find(claims, cluster) is { } apply && !dismissed.HasAny(cluster, apply.Run))
+            status = status with { Apply = apply };
+
         var observer = new ClusterObserver(new(services, "", plan, cancellationToken));
         var snapshot = status.HasUnreadableSecret ? look.Snapshot : await observer.TakeAsync(SnapshotParts.Records, look.Snapshot);
 
         var work = await runs.ReadAsync(cluster, cancellationToken);
         var conditions = Conditions.Of(snapshot).Select(condition => BlockedRemedies.Clear(condition, work));
-        return status with { Conditions = [.. conditions, .. CareConditions.Of(status)] };
+        status = status with { Conditions = [.. conditions, .. CareConditions.Of(status)] };
+        var halfway = await unfinished.FindAsync(status, plan, cancellationToken);
+        return status with { Conditions = [.. status.Conditions, .. halfway] };
     }
 
     private async Task<ClusterStatus> DescribeAsync(ClusterPlan plan, ClusterLook look, CancellationToken cancellationToken)

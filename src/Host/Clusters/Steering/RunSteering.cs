@@ -12,7 +12,11 @@ using Masterplan.Runtime.Runs;
 namespace Masterplan.Host.Clusters.Steering;
 
 internal sealed partial class RunSteering(
-    IWorkflowInstances instances, IWorkflowRuntime runtime, WorkflowAccess access, ActiveRuns active)
+    IWorkflowInstances instances,
+    IWorkflowRuntime runtime,
+    WorkflowAccess access,
+    ActiveRuns active,
+    DismissedRuns dismissed)
 {
     /// <summary>Returns the run as it was before.</summary>
     public async Task<RunLine> ActAsync(
@@ -22,13 +26,19 @@ internal sealed partial class RunSteering(
             (await instances.IncidentsAsync(id, cancellationToken: cancellationToken)).Count);
         if (!action.IsOffered(run))
             throw new RunStateException(id, $"Run '{id}' cannot be asked to {action.Verb}: it {How(run)}.");
+        if (action == RunAction.Dismiss)
+        {
+            dismissed.Add(run.Cluster!, id);
+            return run;
+        }
+
         if (action.Name == "skip")
             await access.CheckSkipAsync(user, id, cancellationToken);
         var all = action.IncludesAlike ? await AlikeAsync(id, cancellationToken) : [id];
         if (action.Verb is not ("pause" or "cancel"))
             await RefuseConflictsAsync(all, cancellationToken);
         foreach (var one in all)
-            await action.ActAsync(runtime, one, cancellationToken);
+            await action.ActAsync!(runtime, one, cancellationToken);
         return run;
     }
 

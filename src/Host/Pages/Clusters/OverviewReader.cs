@@ -18,7 +18,7 @@ internal sealed record OverviewView(IReadOnlyList<OverviewRow> Clusters, IReadOn
 internal sealed record OverviewRow(ClusterStatus Cluster, NamedRun? Run);
 
 internal sealed class OverviewReader(ClusterWatch watch, IWorkflowInstances instances, ShippedWorkflows shipped, NamedRuns names,
-    ScheduleBoard schedules, RunsWithWork work, UnfinishedWork unfinished, TimeProvider clock)
+    ScheduleBoard schedules, RunsWithWork work, DismissedRuns dismissed, TimeProvider clock)
 {
     private const int RecentRuns = 6;
 
@@ -32,9 +32,6 @@ internal sealed class OverviewReader(ClusterWatch watch, IWorkflowInstances inst
         var findings = await SuspendedAsync(rows, cancellationToken);
         findings.AddRange(rows.SelectMany(row => HealthView.Findings(row.Cluster)));
         findings.AddRange(rows.Select(Stopped).OfType<Finding>());
-        var linked = findings.Select(finding => finding.Link).Where(link => link is not null).ToHashSet();
-        foreach (var row in rows)
-            findings.AddRange((await unfinished.FindAsync(row.Cluster, cancellationToken)).Where(one => !linked.Contains(one.Link)));
         var paused = (await schedules.ListAsync(cancellationToken)).Where(line => line is { ServesAll: true, IsPaused: true });
         findings.AddRange(paused.Select(Paused));
         var recent = await RecentAsync(cancellationToken);
@@ -68,9 +65,10 @@ internal sealed class OverviewReader(ClusterWatch watch, IWorkflowInstances inst
         return latest.Items is [var run] ? await names.NameAsync(run, cancellationToken) : null;
     }
 
-    private static Finding? Stopped(OverviewRow row) => row.Run switch
+    private Finding? Stopped(OverviewRow row) => row.Run switch
     {
-        { Status.Text: "failed" } run => About(run, Status.Bad("The last run failed"), run.Workflow),
+        { Status.Text: "failed" } run when !dismissed.HasAny(row.Cluster.Cluster, run.Id) =>
+            About(run, Status.Bad("The last run failed"), run.Workflow),
         { Status.Text: "paused" } run => About(run, Status.Warn("A run is paused"), run.Workflow),
         _ => null,
     };

@@ -1,0 +1,16 @@
+using Masterplan.Activities.Records;
+
+namespace Masterplan.Host.Clusters.Runs;
+
+/// <summary>The failed and cancelled runs of a cluster that a person leaves as they are.</summary>
+internal sealed class DismissedRuns(ClaimBook claims)
+{
+    private const string Kind = "dismissed";
+    private const int MostKept = 200;
+
+    public bool HasAny(string cluster, params string[] runs) =>
+        claims.Find<List<string>>(new(cluster, Kind))?.Exists(runs.Contains) == true;
+
+    public void Add(string cluster, string run) =>
+        claims.Change<List<string>>(new(cluster, Kind), runs => [.. (runs ?? []).Union([run]).TakeLast(MostKept)]);
+}
