@@ -49,7 +49,8 @@ internal static class AddOnInstaller
             if (hasNewKinds && !isKind && scope.Preview is null)
                 return Progress.NotYet("The API servers do not serve the new kinds of objects yet");
             var path = ObjectPath.Of(expected);
-            var live = await api.GetAsync(path, scope.CancellationToken);
+            var isDeleted = FutureCluster.HasDeleted(scope, FutureCluster.IdOf(expected));
+            var live = isDeleted ? null : await api.GetAsync(path, scope.CancellationToken);
             var handover = HandoverOf(expected, live);
             TunedFields.Keep(expected, handover?.Inherited ?? live);
             if (handover is null && ObjectDrift.IsAsDesired(expected, live))
@@ -142,18 +143,18 @@ internal static class AddOnInstaller
         await addOn.GuardRemovalAsync(scope, api);
         if (await addOn.PrepareAsync(scope, api, kind: null) is { } waiting)
             return Progress.NotYet(waiting);
-        foreach (var item in addOn.Render(scope.Plan).Where(item => item.String("kind") != "Namespace"))
-            FutureCluster.Of(scope)?.NoteDeleted(FutureCluster.IdOf(item));
 
         foreach (var path in paths.AsEnumerable().Reverse())
         {
-            if (await api.GetAsync(path, scope.CancellationToken) is { } live
-                && live.IsAppliedByUs()
-                && !await HoldsOthersAsync(scope, api, live))
-                await scope.ChangeAsync(
-                    [Change.Of(Verbs.Delete, Subjects.ApiPath, path)],
-                    () => api.DeleteAsync(path, scope.CancellationToken),
-                    isMade => isMade);
+            var live = await api.GetAsync(path, scope.CancellationToken);
+            if (live is null || !live.IsAppliedByUs() || await HoldsOthersAsync(scope, api, live))
+                continue;
+
+            FutureCluster.Of(scope)?.NoteDeleted(FutureCluster.IdOf(live));
+            await scope.ChangeAsync(
+                [Change.Of(Verbs.Delete, Subjects.ApiPath, path)],
+                () => api.DeleteAsync(path, scope.CancellationToken),
+                isMade => isMade);
         }
 
         return Progress.Done;

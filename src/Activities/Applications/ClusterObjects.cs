@@ -3,6 +3,7 @@ using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workloads;
 
 namespace Masterplan.Activities.Applications;
 
@@ -11,6 +12,9 @@ internal sealed record FoundObject(ObjectKey Key, string Path, JsonObject? Live)
 {
     /// <summary>In a preview, this includes what the run has done to the add-ons by now.</summary>
     public bool IsOfAddOn { get; init; }
+
+    /// <summary>In a preview: the API server still has an object of this name, which the run has deleted by now.</summary>
+    public bool HasPredecessor { get; init; }
 
     public string? Annotation(string name) => Live?["metadata"]?["annotations"]?[name]?.ToString();
 
@@ -82,8 +86,11 @@ internal sealed class ClusterObjects(ClusterScope scope, KubernetesApi api)
             if (!isChanged && handover is null && ObjectDrift.IsAsDesired(desired, live))
                 return;
             // Only the server knows its defaults, and that 0.5 and 500m are the same.
-            result = await TryUpdateAsync(desired, found, handover?.TrialManager ?? manager);
-            fields = [.. Differences(Comparable(result), Comparable(live), "")];
+            var updated = await TryUpdateAsync(desired, found, handover?.TrialManager ?? manager);
+            result = updated ?? desired;
+            fields = updated is null
+                ? [.. ObjectDrift.Differences(desired, live)]
+                : [.. Differences(Comparable(updated), Comparable(live), "")];
             if (fields.Count == 0 && handover is null)
                 return;
         }
@@ -163,11 +170,16 @@ internal sealed class ClusterObjects(ClusterScope scope, KubernetesApi api)
         _ => JsonNode.DeepEquals(one, other) ? [] : [path.TrimStart('.')],
     };
 
-    private async Task<JsonObject> TryUpdateAsync(JsonObject desired, FoundObject found, string manager)
+    /// <summary>Null in a preview if an earlier deletion may remove the cause of a refusal.</summary>
+    private async Task<JsonObject?> TryUpdateAsync(JsonObject desired, FoundObject found, string manager)
     {
         try
         {
             return await api.ApplyAsAsync(manager, found.Path, desired, isDryRun: true, scope.CancellationToken);
+        }
+        catch (KubernetesException refusal) when (AdmissionTrial.MayBeLifted(scope, found.Key.Namespace, refusal))
+        {
+            return null;
         }
         catch (KubernetesException refusal) when (refusal.IsInvalidObject)
         {
@@ -186,8 +198,16 @@ internal sealed class ClusterObjects(ClusterScope scope, KubernetesApi api)
         var space = isNamespaced ? $"/namespaces/{Uri.EscapeDataString(key.Namespace)}" : "";
         var path = $"{root}{space}/{resource["name"]}/{Uri.EscapeDataString(key.Name)}";
         var live = await api.GetAsync(path, scope.CancellationToken);
-        return new(isNamespaced ? key : key with { Namespace = "" }, path, live)
+        key = isNamespaced ? key : key with { Namespace = "" };
+        var definition = new WorkloadId("CustomResourceDefinition", "", $"{resource["name"]}.{key.Group}");
+        if (FutureCluster.HasDeleted(scope, definition))
+            return null;
+
+        var hasPredecessor = live is not null && FutureCluster.HasDeleted(scope, key.Id());
+        live = hasPredecessor ? null : live;
+        return new(key, path, live)
         {
+            HasPredecessor = hasPredecessor,
             IsOfAddOn = IsOfAddOn(Uri.UnescapeDataString(path), live),
         };
     }

@@ -1,6 +1,7 @@
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 using Masterplan.Activities.Workloads;
 
 namespace Masterplan.Activities.Applications;
@@ -60,7 +61,7 @@ internal sealed class ManifestInstaller(ClusterScope scope, ClusterObjects objec
     private void NoteNamespace(ApplicationSpec entry, JsonObject space)
     {
         var (future, moment) = (FutureCluster.Of(scope)!, FutureCluster.Now(scope));
-        if (moment.Find(FutureCluster.IdOf(space)) is not null)
+        if (moment.Find(FutureCluster.IdOf(space))?.Content is not null)
             return;
 
         future.NoteApplied(space);
@@ -72,8 +73,15 @@ internal sealed class ManifestInstaller(ClusterScope scope, ClusterObjects objec
     {
         var name = entry.Namespace;
         var path = $"/api/v1/namespaces/{name}";
-        if (name is "default" or "kube-system" || await objects.Api.GetAsync(path, scope.CancellationToken) is not null)
+        if (name is "default" or "kube-system")
             return;
+
+        var live = await objects.Api.GetAsync(path, scope.CancellationToken);
+        if (scope.Preview is null && live.Field("metadata.deletionTimestamp") is not null)
+            throw new NotYetException($"Namespace '{name}' is still being deleted");
+        if (live is not null && !FutureCluster.HasDeleted(scope, ObjectKey.OfNamespace(name).Id()))
+            return;
+
         var space = new JsonObject { ["apiVersion"] = "v1", ["kind"] = "Namespace", ["metadata"] = new JsonObject { ["name"] = name } };
         if (scope.Preview is not null)
             NoteNamespace(entry, space);

@@ -94,7 +94,8 @@ internal sealed class ObjectChecks(ClusterScope scope, ClusterObjects objects)
         var (space, token) = (found.Key.Namespace, scope.CancellationToken);
         var home = $"/api/v1/namespaces/{Uri.EscapeDataString(space)}";
         var hasHome = space.Length == 0 || await objects.Api.GetAsync(home, token) is not null;
-        if (!hasHome && Moment.Find(ObjectKey.OfNamespace(space).Id()) is null && Moment.Unknown.IsEmpty)
+        var willHaveHome = Moment.Find(ObjectKey.OfNamespace(space).Id()) is { } change ? change.Content is not null : hasHome;
+        if (!willHaveHome && Moment.Unknown.IsEmpty)
             return new($"the namespace '{space}' does not exist");
 
         var isValid = hasHome && AdmissionTrial.IsValid(scope, space);
@@ -114,8 +115,9 @@ internal sealed class ObjectChecks(ClusterScope scope, ClusterObjects objects)
         if (place is not { Live: null })
             return null;
 
-        return await AdmissionTrial.RunAsync(scope, objects.Api, place.Path, trial) switch
+        return await AdmissionTrial.RunAsync(scope, objects.Api, place.Path, trial, place.HasPredecessor) switch
         {
+            { } lifted when AdmissionTrial.MayBeLifted(scope, space, lifted) => null,
             { Cause: RefusalCause.Invalid } invalid => new(invalid.Text, ValidatesAlike(found.Key, invalid)),
             { Cause: RefusalCause.Forbidden or RefusalCause.Quota } forbidden when isValid =>
                 new(forbidden.Text),
@@ -128,7 +130,7 @@ internal sealed class ObjectChecks(ClusterScope scope, ClusterObjects objects)
     /// <summary>An earlier step may change a schema, or release a port or an address.</summary>
     private bool ValidatesAlike(ObjectKey key, TrialRefusal refusal)
     {
-        if (refusal.Text.Contains("already allocated", StringComparison.Ordinal))
+        if (refusal.IsOfTakenAddress)
             return Moment.Unknown.IsEmpty && !Moment.Changes("Service");
 
         return KeepsSchema(key);

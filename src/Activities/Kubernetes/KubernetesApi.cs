@@ -157,10 +157,16 @@ public sealed class KubernetesApi(string server, HttpClient http) : IDisposable
         if (response.StatusCode != HttpStatusCode.InternalServerError)
             return await BodyAsync(response, what, cancellationToken);
         // An unknown field gets the same status as a webhook that is starting. Only a strict creation tells them apart.
-        using var again = Content(manifest, "application/json");
-        var collection = path[..path.LastIndexOf('/')];
-        using var strict = await http.PostAsync($"{collection}?dryRun=All&fieldValidation=Strict", again, cancellationToken);
+        using var strict = await CreateDryAsync(path, manifest, cancellationToken);
         return await BodyAsync(strict.StatusCode == HttpStatusCode.BadRequest ? strict : response, what, cancellationToken);
+    }
+
+    /// <summary>The API server validates and admits a new object before it notices that the name is taken.</summary>
+    internal async Task ValidateAsNewAsync(string path, JsonObject manifest, CancellationToken cancellationToken)
+    {
+        using var response = await CreateDryAsync(path, manifest, cancellationToken);
+        if (response.StatusCode != HttpStatusCode.Conflict)
+            await BodyAsync(response, $"Creating '{path}'", cancellationToken);
     }
 
     public async Task PatchAsync(string path, JsonObject patch, CancellationToken cancellationToken = default)
@@ -224,6 +230,13 @@ public sealed class KubernetesApi(string server, HttpClient http) : IDisposable
 
         using var content = Content(patch, "application/merge-patch+json");
         return await http.PatchAsync($"{path}?fieldManager={manager}", content, late.Token);
+    }
+
+    private async Task<HttpResponseMessage> CreateDryAsync(string path, JsonObject manifest, CancellationToken token)
+    {
+        using var content = Content(manifest, "application/json");
+        var collection = path[..path.LastIndexOf('/')];
+        return await http.PostAsync($"{collection}?dryRun=All&fieldValidation=Strict", content, token);
     }
 
     private async Task<T> ReadAsync<T>(string path, CancellationToken cancellationToken)

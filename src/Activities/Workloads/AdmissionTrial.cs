@@ -14,7 +14,10 @@ internal enum RefusalCause
     Other,
 }
 
-internal sealed record TrialRefusal(RefusalCause Cause, string Text);
+internal sealed record TrialRefusal(RefusalCause Cause, string Text)
+{
+    public bool IsOfTakenAddress => Text.Contains("already allocated", StringComparison.Ordinal);
+}
 
 /// <summary>Asks the API server with dryRun whether it would create an object.</summary>
 internal static class AdmissionTrial
@@ -52,13 +55,35 @@ internal static class AdmissionTrial
             && HasSameServers(scope);
     }
 
+    /// <summary>Whether the plan has deleted a Service, policy or user of a quota that may cause the refusal.</summary>
+    public static bool MayBeLifted(ClusterScope scope, string space, KubernetesException refusal) =>
+        scope.Preview is not null
+        && refusal.Answer is var (status, text)
+        && MayBeLifted(scope, space, new TrialRefusal(CauseOf(status, text), text));
+
+    public static bool MayBeLifted(ClusterScope scope, string space, TrialRefusal refusal)
+    {
+        var deleted = FutureCluster.Now(scope).Objects.Where(one => one.Content is null).Select(one => one.Id);
+        return refusal.Cause switch
+        {
+            RefusalCause.Quota => deleted.Any(id => id.Namespace == space),
+            RefusalCause.Invalid => refusal.IsOfTakenAddress && deleted.Any(id => id.Kind is "Service" or "Namespace"),
+            _ => deleted.Any(id => DecidingKinds.Contains(id.Kind) && (id.Namespace == space || id.Namespace is "")),
+        };
+    }
+
+    /// <summary>An apply would be checked as an update of the predecessor, so its successor is tried as a creation.</summary>
     public static async Task<TrialRefusal?> RunAsync(
-        ClusterScope scope, KubernetesApi api, string path, JsonObject item)
+        ClusterScope scope, KubernetesApi api, string path, JsonObject item, bool hasPredecessor = false)
     {
         try
         {
-            await api.ApplyAsAsync(
-                KubernetesApi.FieldManager, path, item, isDryRun: true, scope.CancellationToken);
+            var token = scope.CancellationToken;
+            if (hasPredecessor)
+                await api.ValidateAsNewAsync(path, item, token);
+            else
+                await api.ApplyAsAsync(KubernetesApi.FieldManager, path, item, isDryRun: true, token);
+
             return null;
         }
         catch (KubernetesException refusal) when (refusal.Answer is var (status, text))

@@ -10,6 +10,7 @@ namespace Masterplan.Activities.Workloads;
 internal sealed class FutureCluster
 {
     private ImmutableList<FutureObject> _objects = [];
+    private ImmutableHashSet<WorkloadId> _deleted = [];
     private ImmutableHashSet<string> _unknown = [];
     private ImmutableDictionary<(string Node, bool IsNew), bool> _cordons =
         ImmutableDictionary<(string, bool), bool>.Empty;
@@ -50,7 +51,15 @@ internal sealed class FutureCluster
 
     public void NoteApplied(JsonObject item, bool isOfAddOn = false) => Add(new(IdOf(item), item, isOfAddOn));
 
-    public void NoteDeleted(WorkloadId id) => Add(new(id, null));
+    public void NoteDeleted(WorkloadId id)
+    {
+        Add(new(id, null));
+        ImmutableInterlocked.Update(ref _deleted, all => all.Add(id));
+    }
+
+    /// <summary>Whether today's object is gone by now, alone or with its namespace. False in a run.</summary>
+    public static bool HasDeleted(ClusterScope scope, WorkloadId id) =>
+        Of(scope)?._deleted.Overlaps([id, new("Namespace", "", id.Namespace)]) == true;
 
     /// <summary>For a chart or a command, whose changes a plan cannot see.</summary>
     public void NoteUnknown(string space = ClusterMoment.Anywhere) =>
@@ -109,8 +118,13 @@ internal sealed record ClusterMoment(ClusterPlan Plan)
     {
         var all = present.ToDictionary(
             item => FutureCluster.IdOf(item) with { Kind = kind }, JsonObject? (item) => item);
-        foreach (var change in Objects.Where(change => change.Id.Kind == kind))
-            all[change.Id] = change.Content;
+        foreach (var change in Objects)
+        {
+            if (change.Id.Kind == kind)
+                all[change.Id] = change.Content;
+            else if (change is { Id.Kind: "Namespace", Content: null })
+                all = all.Where(one => one.Key.Namespace != change.Id.Name).ToDictionary();
+        }
 
         return [.. all.Values.OfType<JsonObject>()];
     }

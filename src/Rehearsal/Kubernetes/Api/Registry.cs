@@ -50,8 +50,6 @@ public sealed class Registry(ApiCluster cluster)
         Checks.Name(type, name);
         if (type.IsNamespaced)
             CheckNamespace(type, scope, name);
-        if (Find(type, scope, name) is not null)
-            throw ApiException.Exists(type.GroupResource, name);
         foreach (var owned in OwnedByServer)
             metadata.Remove(owned);
         metadata["uid"] = Surroundings.Current.NewId().ToString();
@@ -64,6 +62,8 @@ public sealed class Registry(ApiCluster cluster)
         Defaults.Apply(cluster, type, value);
         Checks.Content(type, value);
         Checks.Creation(cluster, type, value);
+        if (Find(type, scope, name) is not null)
+            throw ApiException.Exists(type.GroupResource, name);
         Ownership.Note(type, null, value, options, cluster.World.Now);
         if (type.Plural == "ingresses")
             GiveDefaultClass(value);
