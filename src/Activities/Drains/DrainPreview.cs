@@ -32,7 +32,7 @@ internal sealed class DrainPreview
             return;
         }
 
-        await AvoidCutOffAsync(scope, name);
+        await AvoidCutOffAsync(scope, api, name);
         var node = await api.NodeAsync(name, scope.CancellationToken);
         if (node is not null || scope.IsAssumed(name))
             await CordonAsync(scope, api, node ?? new() { Metadata = new() { Name = name } });
@@ -190,7 +190,7 @@ internal sealed class DrainPreview
         findings.ForEach((stops ? preview.Obstacles : preview.Warnings).Enqueue);
     }
 
-    private async Task AvoidCutOffAsync(ClusterScope scope, string drained)
+    private async Task AvoidCutOffAsync(ClusterScope scope, KubernetesApi api, string drained)
     {
         lock (_lock)
             _cutOff ??= scope.Service<IGate>().FindCutOffAsync(scope);
@@ -199,7 +199,8 @@ internal sealed class DrainPreview
         foreach (var (worker, warning) in others.Where(worker => !scope.Preview!.Warnings.Contains(worker.Value)))
         {
             scope.Warn(warning);
-            await scope.ListAsync(Cordon.Adding(worker), Cordon.Removing(worker));
+            if (await api.NodeAsync(worker, scope.CancellationToken) is { } node && !node.IsCordoned())
+                await scope.ListAsync(Cordon.Adding(worker), Cordon.Removing(worker));
         }
     }
 

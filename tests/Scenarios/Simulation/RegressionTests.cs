@@ -208,6 +208,17 @@ public sealed class RegressionTests
             .ShouldReachAsync("for the run of own-reboot | own-reboot was cancelled");
     }
 
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task A_plan_lists_no_cordon_for_a_cut_off_worker_that_has_one()
+    {
+        var script = WithLateOperator(masters: 3, "routes-lost#1 kubectl-cordon#1 master-replace");
+
+        var outcome = await script.ShouldReachAsync("loses the routes | kubectl cordon | master-replace has succeeded");
+
+        outcome.ComparedPlans.ShouldBeGreaterThan(1);
+    }
+
     private static History WithTwoWorkers(string episodes)
     {
         var script = Script.Of(masters: 1, episodes, moreSpec: "");
