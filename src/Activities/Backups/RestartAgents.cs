@@ -1,6 +1,7 @@
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Nodes;
@@ -13,23 +14,42 @@ public sealed class RestartAgents : ClusterActivity, IPreviewed
     [Input(DisplayName = "Node", Description = "Retired: limits the step to one node.", IsBrowsable = false)]
     public Input<string> Node { get; set; } = default!;
 
-    protected override Task<Progress> AttemptAsync(ClusterScope scope) =>
-        scope.OnEachAsync(scope.NamedOrAll(Node, scope.Plan.AllNodes), node => RestartAsync(scope, node));
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        var queue = new RestartQueue(scope);
+        var isAnyQueued = false;
+        try
+        {
+            return await scope.OnEachAsync(scope.NamedOrAll(Node, scope.Plan.AllNodes), AdvanceAsync);
+        }
+        finally
+        {
+            // A node that does not answer must not use up the time of those in the queue.
+            if (isAnyQueued)
+                RenewDeadline(scope.Context);
+        }
+
+        async Task<Progress?> AdvanceAsync(INode node)
+        {
+            var mark = TextFile.Readable(NodePaths.AgentsRestarted, $"{scope.Run}\n");
+            var found = await node.InspectAsync([mark.Path], scope.CancellationToken);
+            if (found.GetValueOrDefault(mark.Path) == mark.Fact)
+                return await queue.LeaveAsync(node, pods: [], isUrgent: true);
+
+            var hasFlannel = scope.Plan.Spec.Network.IsFlannel();
+            var needsPlace = hasFlannel && scope.Plan.Node(node.Name).Role == NodeRole.Worker;
+            if (needsPlace && await queue.EnterAsync(node) is { } queued)
+            {
+                isAnyQueued = true;
+                return queued;
+            }
+
+            string[] agents = hasFlannel ? [NodeUnits.Flanneld, NodeUnits.Kubelet] : [NodeUnits.Kubelet];
+            await scope.RestartAsync(node, agents);
+            await node.UploadAsync([mark], scope.CancellationToken);
+            return needsPlace ? Progress.NotYet($"Node '{node.Name}' restarts its agents") : null;
+        }
+    }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
-
-    private static async Task<Progress?> RestartAsync(ClusterScope scope, INode node)
-    {
-        var mark = TextFile.Readable(NodePaths.AgentsRestarted, $"{scope.Run}\n");
-        var found = await node.InspectAsync([mark.Path], scope.CancellationToken);
-        if (found.GetValueOrDefault(mark.Path) == mark.Fact)
-            return null;
-
-        string[] agents = scope.Plan.Spec.Network.IsFlannel()
-            ? [NodeUnits.Flanneld, NodeUnits.Kubelet]
-            : [NodeUnits.Kubelet];
-        await scope.RestartAsync(node, agents);
-        await node.UploadAsync([mark], scope.CancellationToken);
-        return null;
-    }
 }

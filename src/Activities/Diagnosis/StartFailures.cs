@@ -81,7 +81,7 @@ internal sealed class StartFailures(ClusterRegistry registry) : IWaitDiagnosis
 
             var desired = await scope.ConfigurationAsync(name);
             var units = await UnitsAsync(scope, node, [.. desired.Units.Select(unit => unit.Name)]);
-            var pods = await PodsAsync(scope, node, desired.StaticPods);
+            var pods = await PodsAsync(scope, node, [.. desired.StaticPods, .. await RelaysAsync(scope, node, desired)]);
             List<string> found = [.. units, .. pods];
             if (found.Count == 0 && scope.Context.Activity is WaitForNodesReady or WaitForNodeReturn)
                 found.Add(await JournalAsync(scope, node, NodeUnits.Kubelet, hasEnded: false));
@@ -92,6 +92,14 @@ internal sealed class StartFailures(ClusterRegistry registry) : IWaitDiagnosis
         {
             return [];
         }
+    }
+
+    private static async Task<StaticPod[]> RelaysAsync(ClusterScope scope, INode node, NodeConfiguration desired)
+    {
+        if (desired.Haproxy?.Relay is not { } relay)
+            return [];
+        var found = await node.InspectAsync([relay.Manifest.Path], scope.CancellationToken);
+        return found.Count > 0 ? [relay] : [];
     }
 
     private static async Task<IReadOnlyList<string>> UnitsAsync(

@@ -45,6 +45,11 @@ internal static class NodeSystem
         this INode node, IReadOnlyList<string> units, CancellationToken cancellationToken) =>
         node.UnitsOutsideAsync(["active", "activating", "reloading", "deactivating"], units, cancellationToken);
 
+    /// <summary>Includes a unit that is still starting.</summary>
+    public static Task<IReadOnlyList<string>> UnreadyAsync(
+        this INode node, IReadOnlyList<string> units, CancellationToken cancellationToken) =>
+        node.UnitsOutsideAsync(["active"], units, cancellationToken);
+
     private static async Task<IReadOnlyList<string>> UnitsOutsideAsync(
         this INode node, string[] accepted, IReadOnlyList<string> units, CancellationToken cancellationToken)
     {
@@ -83,6 +88,9 @@ public sealed record NodeChanges(IReadOnlyList<NodeFile> Files, IReadOnlyList<No
     /// <summary>Whether the node has or gets files or sysctls of the user.</summary>
     internal bool HasInventory { get; init; }
 
+    /// <summary>The files on the node, by path.</summary>
+    internal IReadOnlyDictionary<string, FileFact> Found { get; init; } = new Dictionary<string, FileFact>();
+
     public static NodeChanges Compare(NodeConfiguration desired, IReadOnlyDictionary<string, FileFact> actual)
     {
         return new(
@@ -90,6 +98,7 @@ public sealed record NodeChanges(IReadOnlyList<NodeFile> Files, IReadOnlyList<No
             [.. desired.Units.Where(unit => Differs(unit.File) || actual.ContainsKey(unit.RestartDue.Path))],
             [.. desired.StaticPods.Where(pod => Differs(pod.Manifest))])
         {
+            Found = actual,
             HasInventory = actual.ContainsKey(SettingsInventory.Path) || SettingsInventory.FilesOf(desired).Any(),
         };
 

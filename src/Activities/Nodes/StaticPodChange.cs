@@ -58,6 +58,8 @@ internal static class StaticPodChange
         });
         if (pods.Count > 0)
             await scope.ChangeAsync([.. changes], () => node.UploadAsync([.. pods.Select(pod => pod.Manifest)], scope.CancellationToken));
+        if (pods.Any(pod => pod.Reloads))
+            await node.DeleteAsync([HaproxyFiles.ReloadDue.Path], scope.CancellationToken);
         scope.Preview?.Part<AssumedFiles>().Write(node.Name, pods.Select(pod => pod.Manifest));
     }
 

@@ -59,6 +59,8 @@ internal sealed class StepReader(Preview preview, bool onlyReverts)
     private string ActionOf(Change change, string? node, HashSet<ChangeData> all)
     {
         var isNew = IsNew(node);
+        if (change.Data.Verb == Verbs.Reload)
+            return PlannedStep.Change;
         if (change.Kind == ChangeKind.Restart)
             return isNew ? PlannedStep.Create : PlannedStep.Restart;
         if (change.Kind == ChangeKind.Api)

@@ -26,6 +26,7 @@ internal static class ChangeText
     {
         (Verbs.Remove, _) => $"{change.Name} removed",
         (Verbs.Stop, _) => $"{change.Name} stopped",
+        (Verbs.Reload, _) => $"{change.Name} reloaded",
         (Verbs.Reboot, _) => "reboot",
         (Verbs.Authorize, _) => $"the {change.Name} SSH key is authorized",
         (Verbs.Revoke, _) => $"the {change.Name} SSH key is revoked",

@@ -102,6 +102,7 @@ internal static class ClaimKinds
     public const string Lock = "lock";
     public const string ControlPlane = "control-plane";
     public const string Replicas = "replicas";
+    public const string Restarts = "restarts";
     public const string Spares = "spares";
     public const string Hooks = "hooks";
 

@@ -29,6 +29,7 @@ internal static class Verbs
     public const string Register = "register";
     public const string Relax = "relax";
     public const string Release = "release";
+    public const string Reload = "reload";
     public const string Remove = "remove";
     public const string Replace = "replace";
     public const string Reserve = "reserve";

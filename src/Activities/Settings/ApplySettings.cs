@@ -1,6 +1,7 @@
 using Masterplan.Activities.Hooks;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Masters;
+using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Settings;
@@ -40,7 +41,7 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
         }
 
         if (behind.Count > 0)
-            return await BeginAsync(scope, accepted, Next(scope.Plan, behind));
+            return await BeginAsync(scope, accepted, Next(scope.Plan, accepted, behind));
 
         Complete(scope, accepted);
         return Progress.Done;
@@ -64,14 +65,20 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
     }
 
     /// <summary>A master changes alone, and so does the first worker of a pool.</summary>
-    internal static IReadOnlyList<PlannedNode> Next(ClusterPlan plan, IReadOnlyList<PlannedNode> behind)
+    internal static IReadOnlyList<PlannedNode> Next(
+        ClusterPlan plan, AcceptedSettings accepted, IReadOnlyList<PlannedNode> behind)
     {
         var pool = behind.Where(node => node.PoolName == behind[0].PoolName).ToList();
         var isFirst = pool.Count == plan.AllNodes.Count(node => node.PoolName == pool[0].PoolName);
         if (isFirst || pool[0].Role == NodeRole.Master)
             return [pool[0]];
 
-        return [.. pool.Take(WorkersAtOnce)];
+        var proxy = JsonSerializer.Serialize(plan.Spec.Kubernetes.KubeProxy);
+        if (pool.TrueForAll(node => JsonSerializer.Serialize(accepted.Of(node).KubeProxy) == proxy))
+            return [.. pool.Take(WorkersAtOnce)];
+
+        var width = RestartQueue.WidthOf(plan.Workers.Count, plan.Spec.Maintenance.MaxUnavailable);
+        return [.. pool.Take(Math.Min(width, WorkersAtOnce))];
     }
 
     /// <summary>A worker that another run is adding gets the settings of its pool.</summary>

@@ -14,8 +14,13 @@ namespace Masterplan.Activities.Lifecycle;
     DisplayName = "Configure node")]
 public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
 {
+    private const string IsQueued = nameof(IsQueued);
+
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
+        if (scope.Context.GetProperty<bool>(IsQueued) && new RestartQueue(scope).WaitForPlace(name) is { } queued)
+            return WaitInQueue(scope, queued);
+
         await using var node = await scope.OpenAsync(name);
         var (desired, changes) = await CompareAsync(scope, node);
         var memory = await scope.NodeAsync(name);
@@ -23,17 +28,19 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
         var isInService = memory.ConfiguredAt is not null;
         if (isInService && (Disrupts(scope.Plan.Node(name), changes) || await change.HasTurnAsync()))
             return await ChangeInTurnAsync(scope, node, desired, changes);
+        if (isInService && scope.Plan.Node(name).Role == NodeRole.Worker)
+            return await ChangeWorkerAsync(scope, node, desired, changes);
 
         await ApplyAsync(scope, node, desired, changes);
         var isJoining = !isInService && memory.EtcdJoins is not null;
         var early = changes.StaticPods
             .Where(pod => !isJoining || pod.Name == StaticPods.Etcd)
             .ToList();
-        await WriteAsync(scope, node, memory, early);
+        await WriteAsync(scope, node, early);
         if (isJoining && await JoinEtcd.PromoteAsync(scope, node) is { } joining)
             return joining;
 
-        await WriteAsync(scope, node, memory, [.. changes.StaticPods.Except(early)]);
+        await WriteAsync(scope, node, [.. changes.StaticPods.Except(early)]);
         await RememberAsync(scope, name);
         return Progress.Done;
     }
@@ -49,8 +56,10 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
         await ApplyAsync(scope, node, desired, changes);
         if (memory.ConfiguredAt is not null && Disrupts(scope.Plan.Node(name), changes))
             await new MasterChange(scope, name).ReplaceAsync(node, desired.StaticPods);
+        else if (memory.ConfiguredAt is not null)
+            await RestartPodsAsync(scope, node, desired, changes);
         else
-            await WriteAsync(scope, node, memory, changes.StaticPods);
+            await WriteAsync(scope, node, changes.StaticPods);
 
         // The API of a new cluster stays empty for the rest of the preview.
         if (!await scope.StartsEmptyAsync())
@@ -100,14 +109,43 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
         await NodeBinaries.RestoreMissingAsync(scope, node);
     }
 
-    /// <summary>On a node in service, a new manifest restarts its pod.</summary>
-    private static Task WriteAsync(
-        ClusterScope scope, INode node, NodeRow memory, IReadOnlyList<StaticPod> pods)
-    {
-        if (memory.ConfiguredAt is null)
-            return scope.UploadAsync(node, [.. pods.Select(pod => pod.Manifest)]);
+    private static Task WriteAsync(ClusterScope scope, INode node, IReadOnlyList<StaticPod> pods) =>
+        scope.UploadAsync(node, [.. pods.Select(pod => pod.Manifest)]);
 
-        return StaticPodChange.StartAsync(scope, node, pods);
+    /// <summary>The reload does not wait in the queue: the worker may need it to reach any master.</summary>
+    private static async Task<Progress> ChangeWorkerAsync(
+        ClusterScope scope, INode node, NodeConfiguration desired, NodeChanges changes)
+    {
+        changes = await new HaproxyChange(scope, node, desired).ReloadAsync(changes);
+        var queue = new RestartQueue(scope);
+        var restarts = RestartQueue.IsNeededFor(changes);
+        if (restarts && await queue.EnterAsync(node) is { } queued)
+            return WaitInQueue(scope, queued);
+
+        scope.Context.SetProperty(IsQueued, false);
+        await ApplyAsync(scope, node, desired, changes);
+        await RememberAsync(scope, node.Name);
+        if (await RestartPodsAsync(scope, node, desired, changes) is { } replacing)
+            return replacing;
+        if (restarts)
+            return Progress.NotYet($"Node '{node.Name}' restarts its programs");
+        return await queue.LeaveAsync(node, desired.StaticPods) ?? Progress.Done;
+    }
+
+    /// <summary>The nodes ahead have deadlines of their own.</summary>
+    private static Progress WaitInQueue(ClusterScope scope, Progress queued)
+    {
+        scope.Context.SetProperty(IsQueued, true);
+        RenewDeadline(scope.Context);
+        return queued;
+    }
+
+    private static async Task<Progress?> RestartPodsAsync(
+        ClusterScope scope, INode node, NodeConfiguration desired, NodeChanges changes)
+    {
+        var others = changes.StaticPods.Where(pod => pod != desired.Haproxy);
+        await StaticPodChange.StartAsync(scope, node, [.. others]);
+        return await new HaproxyChange(scope, node, desired).RestartAsync(changes);
     }
 
     /// <summary>
@@ -250,6 +288,7 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
     internal static async Task WriteAndRestartAsync(
         ClusterScope scope, INode node, NodeConfiguration desired, NodeChanges changes)
     {
+        changes = await new HaproxyChange(scope, node, desired).ReloadAsync(changes);
         if (changes.HasInventory)
             await SettingsInventory.BeginAsync(scope, node, desired);
 

@@ -6,7 +6,7 @@ namespace Masterplan.Activities.Specs;
 /// </summary>
 internal static class SettingsVersions
 {
-    public const int Newest = 6;
+    public const int Newest = 7;
 
     private static readonly (int Version, string Effect)[] Effects =
     [
@@ -23,6 +23,7 @@ internal static class SettingsVersions
         (5, "CoreDNS has one replica for every 16 workers, and at least two."),
         (6, "Traefik answers 503 for an Ingress without endpoints, and matches prefixes by whole segments."),
         (6, "Traefik allows ten minutes for an upload."),
+        (7, "haproxy keeps its open connections when masters or authorities change."),
     ];
 
     /// <summary>What a cluster gains between two versions, one sentence each.</summary>
@@ -54,4 +55,6 @@ internal static class SettingsVersions
     public static bool ScalesDns(this ClusterSpec spec) => spec.SettingsVersion >= 5;
 
     public static bool RoutesStrictly(this ClusterSpec spec) => spec.SettingsVersion >= 6;
+
+    public static bool ReloadsHaproxy(this ClusterSpec spec) => spec.SettingsVersion >= 7;
 }

@@ -214,6 +214,7 @@ public sealed class DrainAndUpgradeNode : NodeActivity, IPreviewed, IOnlyChanges
         var paths = desired.AllFiles.Select(file => file.Path);
         var found = await node.InspectAsync([.. paths], scope.CancellationToken);
         var changes = NodeChanges.Compare(desired with { Units = [kubelet] }, found);
+        changes = await new HaproxyChange(scope, node, desired).ReloadAsync(changes);
         await scope.UploadAsync(node, [.. changes.Files, .. changes.Units.Select(unit => unit.File)]);
         await node.MustRunAsync(scope.CancellationToken, "systemctl", "daemon-reload");
 

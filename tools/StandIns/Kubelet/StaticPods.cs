@@ -75,7 +75,29 @@ internal sealed class StaticPods(string folder, string node)
         if (missing is not null)
             throw new InvalidOperationException(
                 $"{pod.Unit}: MountVolume.SetUp failed: hostPath type check failed: {missing} does not exist");
-        return pod.StartAsync(pod.Pod.Items("spec", "containers").First().Texts("command").Select(
-            word => word == "/usr/local/bin/etcd" ? "/opt/bin/etcd" : word));
+        var created = pod.Pod.Items("spec", "volumes")
+            .Where(volume => volume.Text("hostPath", "type") == "DirectoryOrCreate");
+        foreach (var volume in created)
+            Directory.CreateDirectory(volume.Text("hostPath", "path")!);
+
+        var container = pod.Pod.Items("spec", "containers").First();
+        var command = container.Texts("command").Select(word => word == "/usr/local/bin/etcd" ? "/opt/bin/etcd" : word);
+        return pod.StartAsync(command, [.. PropertiesOf(pod, container)]);
+    }
+
+    private static IEnumerable<string> PropertiesOf(PodUnit pod, JsonObject container)
+    {
+        yield return $"TimeoutStopSec={pod.Pod.Number("spec", "terminationGracePeriodSeconds") ?? 30}s";
+
+        var capabilities = container.At("securityContext", "capabilities");
+        if (capabilities.Texts("drop").Contains("ALL"))
+            yield return "CapabilityBoundingSet=" + string.Join(' ', capabilities.Texts("add").Select(name => $"CAP_{name}"));
+
+        // The image names this signal, and only the first process gets it.
+        if (pod.Image.Contains("/haproxy:", StringComparison.Ordinal))
+        {
+            yield return "KillSignal=SIGUSR1";
+            yield return "KillMode=mixed";
+        }
     }
 }

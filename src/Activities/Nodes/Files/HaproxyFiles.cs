@@ -7,15 +7,35 @@ namespace Masterplan.Activities.Nodes.Files;
 // Ports 80 and 443 lead to the ingress controller's NodePorts on the node's own address: nftables mode does not serve them on loopback.
 internal static class HaproxyFiles
 {
-    private const string Defaults =
+    public const string SocketFolder = "/run/haproxy";
+    public const string Socket = $"{SocketFolder}/master.sock";
+
+    private const string QuickStop =
         """
+        # Its image stops it with SIGUSR1, which waits for open connections; the kubelet's never end.
+            hard-stop-after 3s
+        """;
+
+    private const string SlowStop =
+        """
+        # After a reload, the old process serves its open connections for this long.
+            hard-stop-after 1h
+        """;
+
+    /// <summary>On the node while haproxy has not read its files, so that a later step reloads it.</summary>
+    public static NodeFile ReloadDue { get; } = TextFile.Readable($"{NodePaths.RestartsDue}/haproxy", "");
+
+    public static bool Includes(NodeFile file) =>
+        file.Path.StartsWith($"{NodePaths.Haproxy}/", StringComparison.Ordinal);
+
+    private static string Defaults(string stop) =>
+        $"""
         global
             log stdout format raw local0 info
             maxconn 20000
             # Where the node grants too few files for that many: serve fewer, not none.
             no strict-limits
-            # Its image stops it with SIGUSR1, which waits for open connections; the kubelet's never end.
-            hard-stop-after 3s
+            {stop}
             # It binds its ports as root, and serves as a user of its own.
             user haproxy
             group haproxy
@@ -50,7 +70,8 @@ internal static class HaproxyFiles
         var (id, option) = context.IngressToken is { } token
             ? ($"\n    unique-id-format {Word(token)}", " proxy-v2-options unique-id")
             : ("", "");
-        return Defaults + $"""
+        var stop = context.Spec.ReloadsHaproxy() ? SlowStop : QuickStop;
+        return Defaults(stop) + $"""
             frontend http
                 bind 0.0.0.0:80{id}
                 default_backend ingress-http

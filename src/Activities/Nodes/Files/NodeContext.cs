@@ -75,7 +75,15 @@ public sealed record NodeConfiguration(IReadOnlyList<NodeFile> Files, IReadOnlyL
 
     public IEnumerable<NodeFile> AllFiles => Files.Concat(Units.Select(unit => unit.File)).Concat(StaticPods.Select(pod => pod.Manifest));
 
-    public IReadOnlyCollection<string> Paths => [.. AllFiles.Concat(Units.Select(unit => unit.RestartDue)).Select(file => file.Path)];
+    public IReadOnlyCollection<string> Paths => [.. AllFiles.Concat(TemporaryFiles).Select(file => file.Path)];
+
+    /// <summary>Null on masters.</summary>
+    internal StaticPod? Haproxy => StaticPods.FirstOrDefault(pod => pod.Relay is not null);
+
+    /// <summary>A node has these only during a change.</summary>
+    private IEnumerable<NodeFile> TemporaryFiles => Units
+        .Select(unit => unit.RestartDue)
+        .Concat(Haproxy?.Relay is { } relay ? [relay.Manifest, HaproxyFiles.ReloadDue] : []);
 }
 
 public static class NodeConfigurationRenderer

@@ -23,6 +23,11 @@ internal sealed record StaticPodTemplate(string Name, string Image)
     /// <summary>Runs as root, with only the rights that ports below 1024 need.</summary>
     public bool BindsLowPorts { get; init; }
 
+    /// <summary>Root needs a capability for that, if the child has changed its user.</summary>
+    public bool SignalsChildren { get; init; }
+
+    public int GraceSeconds { get; init; } = 30;
+
     public sealed record Folder(string Path, bool Writable = false);
 
     public sealed record HealthProbe(int Port, string LivePath, string ReadyPath, string Scheme = "HTTPS", string Host = "127.0.0.1");
@@ -64,7 +69,7 @@ internal sealed record StaticPodTemplate(string Name, string Image)
               priorityClassName: system-node-critical
               # Nobody looks the class up for a static pod; without the number, a node's shutdown ends it with the ordinary ones.
               priority: 2000001000
-              terminationGracePeriodSeconds: 30
+              terminationGracePeriodSeconds: {GraceSeconds}
               tolerations:
               - operator: Exists
               securityContext:
@@ -93,6 +98,8 @@ internal sealed record StaticPodTemplate(string Name, string Image)
         else if (BindsLowPorts)
             text.Append("    securityContext:\n      runAsUser: 0\n      allowPrivilegeEscalation: false\n      capabilities:\n        "
                 + "drop:\n        - ALL\n        add:\n        - NET_BIND_SERVICE\n        - SETGID\n        - SETUID\n");
+        if (BindsLowPorts && SignalsChildren)
+            text.Append("        - KILL\n");
     }
 
     private void AppendProbes(StringBuilder text)

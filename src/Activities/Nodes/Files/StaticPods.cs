@@ -22,7 +22,7 @@ public static class StaticPods
         return context.IsMaster
             ? [EtcdPod(context, files), ApiServerPod(context, files), ControllerManagerPod(context, files),
                 SchedulerPod(context, files), proxy]
-            : [HaproxyPod(context, files), proxy];
+            : [HaproxyPod.Render(context, files), proxy];
     }
 
     private static string ImageOf(NodeContext context, string program) =>
@@ -95,16 +95,6 @@ public static class StaticPods
         Flags = context.Settings.KubeProxy.Flags.Where(flag => KubeProxyFlags.OfLog.Contains(flag.Key)).ToDictionary(),
         Files = context.Settings.KubeProxy.Files,
     };
-
-    private static StaticPod HaproxyPod(
-        NodeContext context, IReadOnlyList<NodeFile> files) => new StaticPodTemplate(Haproxy, context.Spec.Images.Haproxy)
-        {
-            // Without a master process: it has no right to signal its worker, so the pod would only stop when it is killed.
-            Command = ["haproxy", "-db", "-f", $"{NodePaths.Haproxy}/haproxy.cfg"],
-            Folders = [new(NodePaths.Haproxy)],
-            Ports = [80, 443, context.Spec.Kubernetes.ApiPort],
-            BindsLowPorts = true,
-        }.Render(InputsHash.Of(files, NodePaths.Haproxy));
 }
 
 public static class Images
@@ -143,4 +133,10 @@ public sealed record StaticPod(string Name, string Image, NodeFile Manifest, IRe
 
     /// <summary>etcd and the API server change alone, the other pods of a node together.</summary>
     public bool ChangesAlone => Name is StaticPods.Etcd or StaticPods.ApiServer;
+
+    /// <summary>Whether the pod reads changed files without a restart. Its uid then ignores them.</summary>
+    internal bool Reloads { get; init; }
+
+    /// <summary>Serves the same ports while this pod restarts.</summary>
+    internal StaticPod? Relay { get; init; }
 }

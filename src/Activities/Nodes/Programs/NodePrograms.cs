@@ -193,7 +193,7 @@ internal static class NodePrograms
                 "nothing can be downloaded, and HTTP cannot be tested")
             .TriedBy("curl --silent --show-error --insecure --noproxy '*' --max-time 2 --config - <<<'url = https://127.0.0.1:9'",
                 "^curl: \\(7\\)"),
-        Vital("socat", Socat, "`-u`, `TCP4`", "TCP connections cannot be tested")
+        Vital("socat", Socat, "`-u`, `-t`, `TCP4`, `UNIX-CONNECT`", "TCP connections cannot be tested")
             .TriedBy("socat -u /dev/null TCP4:127.0.0.1:9", "refused"),
         Vital("ping", Iputils, "`-c`, `-W`, `-s`", "traffic between pods cannot be tested")
             .TriedBy("ping -n -q -c 1 -W 2 -s 1400 127.0.0.1", " 1 received"),

@@ -115,9 +115,11 @@ internal sealed class BootstrapPreviews(
         {
             var version = wanted.SettingsVersion;
             var afterwards = string.Join(' ', effects);
-            var restarts = current.ConnectsNodes()
-                ? "restarts no node"
-                : "restarts the control plane, one master at a time, and the kubelets";
+            var restarts = "restarts no node";
+            if (!current.ConnectsNodes())
+                restarts = "restarts the control plane, one master at a time, and the kubelets";
+            else if (wanted.ReloadsHaproxy() != current.ReloadsHaproxy())
+                restarts = "restarts haproxy, worker by worker";
             yield return $"settingsVersion {version} {restarts}. "
                 + $"Ingress connections may be closed once. Afterwards: {afterwards}";
         }

@@ -30,6 +30,7 @@ internal sealed partial record PlanRow(string Action, string Subject, string Wha
     {
         _ when step is { Kind: not "api", Node: null } => (step.Action, step.What),
         { Kind: Subjects.Hook } => (Verbs.Run, $"hook '{change.Name}' {change.Detail} the turn"),
+        { Verb: Verbs.Reload } => (change.Verb, change.Name),
         { Kind: Subjects.File } => (step.Action, change.Name),
         _ when step.Kind != "api" => (step.Action, ChangeText.OnNode(change)),
         { Kind: Subjects.ApiPath, Verb: Verbs.Apply or Verbs.Delete } when ObjectPath().IsMatch(

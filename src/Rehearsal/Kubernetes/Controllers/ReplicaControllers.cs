@@ -169,7 +169,7 @@ public sealed class ReplicaControllers(ApiCluster cluster)
             });
         var names = nodes.Select(n => n.Name()).ToHashSet();
         var stale = pods.Where(p => p.Text("metadata", "labels", "controller-revision-hash") != hash).ToList();
-        var allReady = pods.TrueForAll(Budgets.IsReady);
+        var allReady = pods.Count >= nodes.Count && pods.TrueForAll(Budgets.IsReady);
         foreach (var gone in pods.Where(p => !names.Contains(p.NodeName() ?? "")).Concat(allReady ? stale.Take(1) : [])
             .DistinctBy(p => p.Uid()))
             cluster.Objects.Delete("pods", gone);

@@ -125,6 +125,8 @@ public sealed class CommandTable
             return ofVolume;
         if (_machine.Network.Run(argv) is { } ofNetwork)
             return ofNetwork;
+        if (argv is ["socat", "-t", _, "-", var address] && address.Split(':') is ["UNIX-CONNECT", var socket] && input == "reload\n")
+            return HaproxyProgram.Reload(_machine, socket);
         if (argv is ["pkill", "-KILL", "-x", var killed])
             return (await Task.WhenAll(_machine.Containers.Pods.Select(one => one.Kill(killed)))).Contains(true) ? Ok() : Fail(1, "");
         if (argv is ["awk", _, "/var/log/kubernetes/audit/audit.log"])

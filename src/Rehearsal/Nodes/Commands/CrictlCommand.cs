@@ -57,8 +57,10 @@ public sealed class CrictlCommand(SimulatedMachine machine)
         return script.ExitCode == 0 ? Ok() : Fail(1, $"FATA[0000] command '…' exited with {script.ExitCode}: ");
     }
 
+    /// <summary>A static pod gets its sandbox only after its predecessor has ended.</summary>
     private IEnumerable<PodWorker> Find(string label) =>
-        machine.Containers.Pods.UnionBy(machine.Containers.Leftovers.Values, pod => pod.Uid)
+        machine.Containers.Pods.Where(pod => pod is not { IsStatic: true, Containers: [] })
+            .UnionBy(machine.Containers.Leftovers.Values, pod => pod.Uid)
             .Where(p => label == $"io.kubernetes.pod.namespace={p.Scope}"
                 || (label.Split('=') is [var key, var value] && p.Pod.Text("metadata", "labels", key) == value));
 

@@ -41,7 +41,7 @@ public sealed class Network
         return listener.Service switch
         {
             T service => service,
-            Pods.HaproxyConfig proxy => proxy.Backends(port).Select(b => Connect<T>(machine, b.Host, b.Port))
+            Pods.HaproxyProgram proxy => proxy.Config.Backends(port).Select(b => Connect<T>(machine, b.Host, b.Port))
                 .FirstOrDefault(s => s is not null),
             _ => null,
         };
@@ -67,7 +67,9 @@ public sealed class PortTable(Signal changed)
     {
         lock (_gate)
         {
-            if (_listeners.Any(l => l.Port == port && (l.Host == host || IsAny(l.Host) || IsAny(host))))
+            // haproxy binds with SO_REUSEPORT.
+            var rivals = _listeners.Where(l => (l.Service, service) is not (Pods.HaproxyProgram, Pods.HaproxyProgram));
+            if (rivals.Any(l => l.Port == port && (l.Host == host || IsAny(l.Host) || IsAny(host))))
                 throw new RefusalException($"listen tcp {host}:{port}: bind: address already in use");
             var listener = new Listener(this, host, port, process, pid, service);
             _listeners.Add(listener);

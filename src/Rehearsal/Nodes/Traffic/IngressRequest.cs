@@ -46,7 +46,7 @@ internal sealed partial class IngressRequest(World world, string host)
 
     private static bool Listens(SimulatedMachine? machine)
     {
-        if (machine is not { IsUp: true } || machine.Ports.ListenerAt(machine.Address, 80) is null)
+        if (machine is not { Network.AcceptsIngress: true })
             return false;
 
         var ofNginx = machine.Network.Cluster?.Objects.List("pods", "nginx-ingress") ?? [];

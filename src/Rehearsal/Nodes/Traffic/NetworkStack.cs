@@ -26,6 +26,13 @@ public sealed class NetworkStack(SimulatedMachine machine)
     /// <summary>False while packets of any size between its pods and other nodes are lost.</summary>
     public bool CarriesPods => HasTunnel && !NotForwarding.Any();
 
+    public bool AcceptsIngress => machine.IsUp && machine.Ports.ListenerAt(machine.Address, 80) is not null;
+
+    /// <summary>Whether the programs run that keep its routes and the rules of its Services up to date.</summary>
+    public bool RoutesServices => machine.Containers.IsRunning && RunsPodNetwork && Runs("kube-proxy");
+
+    private bool RunsPodNetwork => machine.Units.IsActive("flanneld.service") || Runs("cilium-agent");
+
     /// <summary>The cluster that its kubelet joined last.</summary>
     internal ApiCluster? Cluster { get; set; }
 
@@ -35,7 +42,7 @@ public sealed class NetworkStack(SimulatedMachine machine)
         set => machine.Disk.WriteText(PortFile, $"{value}");
     }
 
-    internal bool HasRoutes => !Has(NetworkFault.LostRoutes) && (machine.Units.IsActive("flanneld.service") || Runs("cilium-agent"));
+    internal bool HasRoutes => !Has(NetworkFault.LostRoutes) && RunsPodNetwork;
 
     internal bool HasTunnel => machine.IsUp && HasRoutes && !Has(NetworkFault.DroppedVxlan) && !HasBrokenVersion;
 

@@ -8,13 +8,13 @@ metadata:
     component: haproxy
     tier: node
   # The kubelet restarts this pod only if its uid changes.
-  uid: "41fef692a5ddb9f6dce5f5d44e211324"
+  uid: "b552ae9ec37a5c395e68b0d3ff74578c"
 spec:
   hostNetwork: true
   priorityClassName: system-node-critical
   # Nobody looks the class up for a static pod; without the number, a node's shutdown ends it with the ordinary ones.
   priority: 2000001000
-  terminationGracePeriodSeconds: 30
+  terminationGracePeriodSeconds: 4
   tolerations:
   - operator: Exists
   securityContext:
@@ -29,6 +29,9 @@ spec:
     - "-db"
     - "-f"
     - /etc/haproxy/haproxy.cfg
+    - "-W"
+    - "-S"
+    - "/run/haproxy/master.sock,mode,600"
     resources:
       requests:
         cpu: 100m
@@ -42,12 +45,19 @@ spec:
         - NET_BIND_SERVICE
         - SETGID
         - SETUID
+        - KILL
     volumeMounts:
     - name: host-1
       mountPath: /etc/haproxy
       readOnly: true
+    - name: host-2
+      mountPath: /run/haproxy
   volumes:
   - name: host-1
     hostPath:
       path: /etc/haproxy
       type: Directory
+  - name: host-2
+    hostPath:
+      path: /run/haproxy
+      type: DirectoryOrCreate

@@ -1,0 +1,128 @@
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+
+namespace Masterplan.Activities.Nodes;
+
+/// <summary>
+/// The programs that carry traffic restart on few nodes at a time, however many steps run side by side.
+/// </summary>
+internal sealed class RestartQueue(ClusterScope scope)
+{
+    private const int KubeProxyPort = 10249;
+
+    /// <summary>A node that stops answering loses its place after this time.</summary>
+    private static readonly TimeSpan Lease = TimeSpan.FromMinutes(2);
+
+    /// <summary>An attempt may take this long in real time, even in a fast rehearsal.</summary>
+    private static readonly TimeSpan SlowAttempt = TimeSpan.FromSeconds(10);
+
+    private static readonly TimeSpan PatienceOfRecovery = TimeSpan.FromSeconds(30);
+
+    private readonly ClaimBook _claims = scope.Service<ClaimBook>();
+    private readonly ClaimKey _key = new(scope.Cluster, ClaimKinds.Restarts);
+
+    private DateTimeOffset Now => scope.Clock.GetUtcNow();
+
+    private int Width => WidthOf(scope.Plan.Workers.Count, scope.Plan.Spec.Maintenance.MaxUnavailable);
+
+    /// <summary>A tenth of the workers, or as many as may be unavailable, but never all of several.</summary>
+    public static int WidthOf(int workers, int maxUnavailable)
+    {
+        var allowed = Math.Max(workers / 10, maxUnavailable);
+        return Math.Max(1, Math.Min(allowed, workers - 1));
+    }
+
+    public static bool IsNeededFor(NodeChanges changes) =>
+        changes.StaticPods.Count > 0
+        || changes.Units.Any(unit => unit.Name is NodeUnits.Flanneld or NodeUnits.Containerd);
+
+    /// <summary>Null if the node has a place, or one is free. It asks no node.</summary>
+    public Progress? WaitForPlace(string node) => WaitAmong(Read(), node);
+
+    /// <summary>Null once the node may restart. A node that is already broken needs no place.</summary>
+    public async Task<Progress?> EnterAsync(INode node)
+    {
+        if (scope.Preview is not null)
+            return null;
+        if (PlaceOf(node) is null && await FindStoppedAsync(node) is not null)
+            return null;
+        return WaitAmong(Take(node.Name), node.Name);
+    }
+
+    /// <summary>
+    /// Null once the node's programs and these pods run. Urgent work and recoveries wait only briefly.
+    /// </summary>
+    public async Task<Progress?> LeaveAsync(INode node, IReadOnlyList<StaticPod> pods, bool isUrgent = false)
+    {
+        if (scope.Preview is not null || PlaceOf(node) is not { } place)
+            return null;
+        var waiting = await WaitForProgramsAsync(node, pods);
+        if (waiting is not null && !await IsOverdueAsync(place, isUrgent))
+        {
+            Take(node.Name);
+            return waiting;
+        }
+
+        _claims.Change<List<Place>>(_key, stored => OfRun(stored).FindAll(other => other.Node != node.Name));
+        return null;
+    }
+
+    private async Task<bool> IsOverdueAsync(Place place, bool isUrgent) =>
+        Now - place.TakenAt > scope.Tempo.ToReal(PatienceOfRecovery)
+        && (isUrgent || (await scope.FootprintAsync()).IsRecovery);
+
+    private async Task<Progress?> WaitForProgramsAsync(INode node, IReadOnlyList<StaticPod> pods)
+    {
+        // The first look protects crictl from a stopped containerd, and may still see an old process.
+        var stopped = await FindStoppedAsync(node);
+        if (stopped is null && pods.Count > 0)
+            return await StaticPodChange.WaitAsync(scope, node, pods) ?? await WaitForProgramsAsync(node, []);
+        return stopped is null ? null : Progress.NotYet($"{stopped} on '{node.Name}' is starting");
+    }
+
+    private async Task<string?> FindStoppedAsync(INode node)
+    {
+        List<string> units = [NodeUnits.Containerd];
+        if (scope.Plan.Spec.Network.IsFlannel())
+            units.Add(NodeUnits.Flanneld);
+        if (await node.UnreadyAsync(units, scope.CancellationToken) is [var unit, ..])
+            return unit;
+
+        var sockets = await node.MustRunAsync(scope.CancellationToken, "ss", "-Hltnp");
+        var listens = sockets.Contains($"\"{StaticPods.KubeProxy}\"", StringComparison.Ordinal)
+            || ListeningPort.Find(sockets, [KubeProxyPort]) is not null;
+        return listens ? null : StaticPods.KubeProxy;
+    }
+
+    /// <summary>Takes a free place, or extends that of the node. Returns all places.</summary>
+    private List<Place> Take(string node) => _claims.Change<List<Place>>(_key, stored =>
+    {
+        var places = OfRun(stored);
+        if (WaitAmong(places, node) is not null)
+            return places;
+        var takenAt = places.Find(place => place.Node == node)?.TakenAt ?? Now;
+        var own = new Place(scope.Run, node, takenAt, Now + scope.Tempo.ToReal(Lease) + SlowAttempt);
+        return [.. places.Where(place => place.Node != node), own];
+    });
+
+    private Progress? WaitAmong(List<Place> places, string node)
+    {
+        var held = places.FindAll(place => place.ExpiresAt > Now);
+        if (held.Count < Width || places.Exists(place => place.Node == node))
+            return null;
+        var first = held.MinBy(place => place.TakenAt)!;
+        return Progress.NotYet($"Node '{node}' waits until '{first.Node}' has restarted its programs");
+    }
+
+    private Place? PlaceOf(INode node) => Read().Find(place => place.Node == node.Name);
+
+    private List<Place> Read() => OfRun(_claims.Find<List<Place>>(_key));
+
+    /// <summary>The runs that restart nodes exclude each other, so other places are left from a cancel.</summary>
+    private List<Place> OfRun(List<Place>? stored) => stored?.FindAll(place => place.Run == scope.Run) ?? [];
+
+    private sealed record Place(string Run, string Node, DateTimeOffset TakenAt, DateTimeOffset ExpiresAt);
+}
