@@ -29,6 +29,8 @@ internal sealed class Life
         scene.Runs.Stopped += Describe;
         scene.Setup.Tally.Follow(scene.Runs);
         _safety.Changed += new Serving(scene).Check;
+        var requests = new Requests(scene);
+        _safety.Changed += (_, nodes) => requests.Check(nodes);
     }
 
     public Scene Scene => _scene;

@@ -55,6 +55,8 @@ internal static partial class SimulatedSpecs
                 WatchMinutes = random.OneOf([10, 30]),
             },
             Backup = spec.Backup with { Bucket = random.Chance(0.8) ? "backups" : "" },
+            // Its haproxy cannot reload.
+            SettingsVersion = random.Chance(0.3) ? 6 : spec.SettingsVersion,
         };
     }
 

@@ -16,6 +16,9 @@ internal sealed record Promise(string Id, string Text)
     public static Promise Workloads { get; } =
         new("workloads", "Workloads stay available, and their disruption budgets hold.");
 
+    public static Promise Requests { get; } =
+        new("requests", "Requests through ingress and Services fail only where a plan has announced it.");
+
     public static Promise Lock { get; } =
         new("lock", "No node is disrupted while somebody else holds the lock.");
 

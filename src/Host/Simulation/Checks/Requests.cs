@@ -1,0 +1,128 @@
+using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Records;
+using Masterplan.Host.Clusters.Plans;
+using Masterplan.Host.Simulation.Actors;
+using Masterplan.Rehearsal.Kubernetes.Controllers;
+using Masterplan.Rehearsal.Kubernetes.Objects;
+using Masterplan.Rehearsal.Virtual;
+
+namespace Masterplan.Host.Simulation.Checks;
+
+/// <summary>
+/// Follows the way of a request after each change of the world, so no gap is too short to be seen:
+/// a worker's haproxy, its routes and rules, and a pod of the ingress controller, of DNS and of each application.
+/// </summary>
+internal sealed class Requests
+{
+    private static readonly string[] AddOns = ["coredns", "nginx-ingress", "traefik"];
+
+    private readonly Scene _scene;
+    private readonly Dictionary<string, RunPreview> _plans = new(StringComparer.Ordinal);
+    private HashSet<Guid> _accepting = [];
+    private HashSet<Guid> _routing = [];
+    private HashSet<Backend> _answering = [];
+    private long _revision;
+
+    public Requests(Scene scene)
+    {
+        _scene = scene;
+        scene.Terminal.Accepted += typed =>
+        {
+            if (typed is { IsNewRun: true, Run: { } run, Plan: { Unreached: [], Obstacles: [], NotPreviewed: [] } plan })
+                _plans[run] = plan;
+        };
+        scene.Runs.Stopped += (run, _) => _plans.Remove(run.Id);
+    }
+
+    public void Check(IReadOnlyList<NodeState> nodes)
+    {
+        var workers = nodes.Where(IsServingWorker).ToList();
+        CheckEntries(workers);
+        CheckRoutes(workers);
+        CheckBackends();
+    }
+
+    /// <summary>Plans name each drain and each reboot.</summary>
+    private bool IsServingWorker(NodeState node) =>
+        node is { IsUp: true, IsRegistered: true, IsCordoned: false }
+        && !_scene.IsMaster(node)
+        && !_scene.Injuries.Open.ContainsKey(node.Name);
+
+    /// <summary>Neither DNS nor an elastic IP tries a second worker.</summary>
+    private void CheckEntries(List<NodeState> workers)
+    {
+        var before = _accepting;
+        _accepting = [.. workers.Where(node => node.Machine.Network.AcceptsIngress).Select(node => node.Id)];
+        if (workers.Find(node => before.Contains(node.Id) && !_accepting.Contains(node.Id)) is { } closed)
+            Fail($"Requests through '{closed.Name}' are refused, because its haproxy does not listen.");
+    }
+
+    /// <summary>On a real node, routes and rules outlast their programs, but no longer follow the pods.</summary>
+    private void CheckRoutes(List<NodeState> workers)
+    {
+        var routing = workers.Where(node => node.Machine.Network.RoutesServices).Select(node => node.Id).ToList();
+        _routing = [.. _routing.Intersect(workers.Select(node => node.Id)), .. routing];
+        if (routing.Count == 0 && _routing.Count > _scene.Plan.Spec.Maintenance.MaxUnavailable)
+            Fail("No worker routes requests to Services, because all restart their programs at once.");
+    }
+
+    private void CheckBackends()
+    {
+        if (_scene.World.Cluster is not { } cluster || cluster.Store.Revision == _revision)
+            return;
+        _revision = cluster.Store.Revision;
+        var before = _answering;
+        _answering =
+        [
+            .. from pod in cluster.Objects.List("pods")
+               let backend = BackendOf(pod)
+               where backend is not null && !pod.IsEnding() && Budgets.IsReady(pod)
+               select backend,
+        ];
+        foreach (var silent in before.Except(_answering).Where(IsUnannounced))
+            Fail($"Requests to '{silent.Space}/{silent.Name}' find no pod, and the plan has announced no gap.");
+    }
+
+    private static Backend? BackendOf(JsonObject pod)
+    {
+        var name = pod.Namespace() == Workloads.Space
+            ? pod.Text("metadata", "labels", "app")
+            : Array.Find(AddOns, addOn => pod.Name().StartsWith(addOn, StringComparison.Ordinal));
+        return name is null ? null : new(pod.Namespace(), name);
+    }
+
+    /// <summary>A forecast knows neither failed nodes, nor what people do after the run has begun.</summary>
+    private bool IsUnannounced(Backend backend)
+    {
+        if (_scene.Injuries.Open.Count > 0 || _scene.Runs.Has(WorkflowIds.Restore, WorkflowIds.Recovery))
+            return false;
+        var runs = _scene.Runs.Active.Where(run => _plans.ContainsKey(run.Id)).ToList();
+        return runs is [var only]
+            && _scene.Story.Lines.Count(line => line.IsEvent && line.Time >= only.Began) <= 1
+            && IsWanted(backend)
+            && !Announces(_plans[only.Id], backend);
+    }
+
+    /// <summary>A DaemonSet has no second pod to serve on an only worker.</summary>
+    private bool IsWanted(Backend backend)
+    {
+        var objects = _scene.World.Cluster!.Objects;
+        if (objects.Find("daemonsets", backend.Space, backend.Name) is { } set)
+            return !set.IsEnding() && set.Number("status", "desiredNumberScheduled") > 1;
+        return objects.Find("deployments", backend.Space, backend.Name) is { } deployment
+            && !deployment.IsEnding()
+            && deployment.Number("spec", "replicas") != 0;
+    }
+
+    private static bool Announces(RunPreview plan, Backend backend) => plan.Workloads
+        .Where(forecast => forecast.Namespace == backend.Space && forecast.Name == backend.Name)
+        .Any(forecast => forecast.Outcome != WorkloadForecast.Moves || forecast.MayHaveGap);
+
+    private void Fail(string how)
+    {
+        if (_scene.Runs.Active.Count > 0)
+            _scene.Break(Promise.Requests, how);
+    }
+
+    private sealed record Backend(string Space, string Name);
+}
