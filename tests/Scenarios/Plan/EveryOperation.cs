@@ -9,11 +9,13 @@ internal static class EveryOperation
 {
     public static async Task<Ended> DryRunAsync(Stage stage, Operation operation, string spec)
     {
-        var options = OptionsOf(operation, spec).Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        var plan = await stage.RunAsync([operation.Command, "demo", .. options, "--dry-run"]);
+        var plan = await stage.RunAsync([.. CommandOf(operation, spec), "--dry-run"]);
         plan.ExitCode.ShouldBeOneOf([0, 18], $"{plan}");
         return plan;
     }
+
+    public static string[] CommandOf(Operation operation, string spec) =>
+        [operation.Command, "demo", .. OptionsOf(operation, spec).Split(' ', StringSplitOptions.RemoveEmptyEntries)];
 
     /// <summary>A list of a plan, also of the one that `apply` prints.</summary>
     public static List<string> Part(this Ended ended, string name)
