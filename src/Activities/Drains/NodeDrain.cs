@@ -43,6 +43,9 @@ internal static class NodeDrain
         if (await BeginAsync(scope, api, name, pods, forGood) is { } announcing)
             return announcing;
 
+        if (!forGood)
+            pods = await SparedReplicas.ExceptAsync(scope, api, pods);
+
         var leaving = FoundAtStart(scope.Context, pods);
         var last = new LastReplicas(scope, api, new(node, forGood));
         var extras = new ExtraReplicas(scope, api, node, last);

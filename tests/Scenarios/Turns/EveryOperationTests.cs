@@ -55,7 +55,7 @@ public sealed class EveryOperationTests
         "worker-remove" or "worker-replace" or "master-remove" => (3, 1, 1),
         "master-replace" => (0, 1, 1),
         "cluster-patch" => (15, 1, 1),
-        "cluster-rollback" => (0, 3, 3),
+        "cluster-rollback" => (0, 2, 3),
         "cluster-rotation" => (0, 0, 3),
         _ => (0, 0, 0),
     };

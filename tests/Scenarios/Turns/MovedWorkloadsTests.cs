@@ -83,6 +83,23 @@ public sealed class MovedWorkloadsTests
 
     [Fact]
     [Trait("Length", "long")]
+    public async Task A_rollback_leaves_the_last_replica_on_its_node_instead_of_waiting()
+    {
+        await using var stage = new Stage();
+        var apps = await StartAsync(stage, workers: 2);
+        (await stage.RunAsync(Upgrade)).ShouldSucceed();
+        await apps.CreateAsync(App("web", replicas: 1), App("db", replicas: 2, "StatefulSet"));
+        await apps.LogOutAsync();
+
+        var back = await stage.SucceedAsync("rollback demo");
+
+        back.Summary["warnings"].ShouldContain("no other replica works");
+        (await apps.WorkingAsync("web"), await apps.WorkingAsync("db")).ShouldBe((1, 1));
+        (await stage.StatusAsync())["leftovers"].ShouldBe("[]");
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
     public async Task A_refused_successor_is_named_with_the_reason_of_its_controller()
     {
         await using var stage = new Stage();
