@@ -96,7 +96,7 @@ internal sealed class LastReplicas(ClusterScope scope, KubernetesApi api, LastRe
                     last[kept] = replicas;
 
                 var move = new Move(replicas.Id, _name, [.. pods.Except(last.Keys).Select(pod => pod.Uid())]);
-                moved = moved.With(move with { Before = replicas.Available, IsForGood = rule.IsForGood });
+                moved = moved.With(move with { Before = replicas.Serving, IsForGood = rule.IsForGood });
             }
 
             return moved;

@@ -54,7 +54,7 @@ public sealed class WaitForWorkloads : ClusterActivity, IUnplanned, ISafeguard
             return null;
 
         replicas = await replicas.WithPodsAsync(api, scope.Clock.GetUnshiftedNow(), token);
-        var available = Math.Min(replicas.Available, replicas.Working.Count);
+        var available = replicas.Serving;
         if (available >= expected)
             return null;
 

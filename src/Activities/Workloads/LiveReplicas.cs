@@ -20,6 +20,8 @@ internal sealed record LiveReplicas(WorkloadId Id, JsonObject Controller)
 
     public IReadOnlyList<V1Pod> Starting { get; private init; } = [];
 
+    public int Serving => HasPods ? Math.Min(Available, Working.Count) : Available;
+
     public int Unscheduled => Starting.Count(pod => StartObstacles.Unscheduled(pod) is not null);
 
     public bool LacksOnlyRoom => Unscheduled > 0 && Unscheduled == Starting.Count;
