@@ -13,7 +13,9 @@ internal sealed record FoundObject(ObjectKey Key, string Path, JsonObject? Live)
     /// <summary>In a preview, this includes what the run has done to the add-ons by now.</summary>
     public bool IsOfAddOn { get; init; }
 
-    /// <summary>In a preview: the API server still has an object of this name, which the run has deleted by now.</summary>
+    /// <summary>
+    /// In a preview: the API server still has an object of this name, which the run has deleted by now.
+    /// </summary>
     public bool HasPredecessor { get; init; }
 
     public string? Annotation(string name) => Live?["metadata"]?["annotations"]?[name]?.ToString();
@@ -177,7 +179,8 @@ internal sealed class ClusterObjects(ClusterScope scope, KubernetesApi api)
         {
             return await api.ApplyAsAsync(manager, found.Path, desired, isDryRun: true, scope.CancellationToken);
         }
-        catch (KubernetesException refusal) when (AdmissionTrial.MayBeLifted(scope, found.Key.Namespace, refusal))
+        catch (KubernetesException refusal)
+            when (AdmissionTrial.MayBeLifted(scope, found.Key.Namespace, refusal))
         {
             return null;
         }

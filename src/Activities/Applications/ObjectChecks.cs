@@ -94,7 +94,9 @@ internal sealed class ObjectChecks(ClusterScope scope, ClusterObjects objects)
         var (space, token) = (found.Key.Namespace, scope.CancellationToken);
         var home = $"/api/v1/namespaces/{Uri.EscapeDataString(space)}";
         var hasHome = space.Length == 0 || await objects.Api.GetAsync(home, token) is not null;
-        var willHaveHome = Moment.Find(ObjectKey.OfNamespace(space).Id()) is { } change ? change.Content is not null : hasHome;
+        var willHaveHome = Moment.Find(ObjectKey.OfNamespace(space).Id()) is { } change
+            ? change.Content is not null
+            : hasHome;
         if (!willHaveHome && Moment.Unknown.IsEmpty)
             return new($"the namespace '{space}' does not exist");
 
@@ -115,7 +117,8 @@ internal sealed class ObjectChecks(ClusterScope scope, ClusterObjects objects)
         if (place is not { Live: null })
             return null;
 
-        return await AdmissionTrial.RunAsync(scope, objects.Api, place.Path, trial, place.HasPredecessor) switch
+        return await AdmissionTrial.RunAsync(
+            scope, objects.Api, place.Path, trial, place.HasPredecessor) switch
         {
             { } lifted when AdmissionTrial.MayBeLifted(scope, space, lifted) => null,
             { Cause: RefusalCause.Invalid } invalid => new(invalid.Text, ValidatesAlike(found.Key, invalid)),

@@ -11,7 +11,9 @@ internal sealed record AwaitedWorkloads(string Document, IReadOnlyList<WorkloadI
     private const string Property = "AwaitedWorkloads";
     private const string SinceProperty = "ReplicaAwaitedSince";
 
-    /// <summary>The further time for a pod that shows no fault, such as a database that replays its log.</summary>
+    /// <summary>
+    /// The further time for a pod that shows no fault, such as a database that replays its log.
+    /// </summary>
     private static readonly TimeSpan SlowStart = TimeSpan.FromMinutes(20);
 
     public static AwaitedWorkloads? Of(ActivityExecutionContext context) =>
@@ -28,7 +30,9 @@ internal sealed record AwaitedWorkloads(string Document, IReadOnlyList<WorkloadI
             scope.Context.SetProperty(Property, "");
     }
 
-    /// <summary>Why a workload lacks replicas, and whether the step has waited long enough for them.</summary>
+    /// <summary>
+    /// Why a workload lacks replicas, and whether the step has waited long enough for them.
+    /// </summary>
     public static async Task<(string Cause, bool IsOverdue)> ExplainAsync(
         ClusterScope scope, KubernetesApi api, LiveReplicas replicas)
     {

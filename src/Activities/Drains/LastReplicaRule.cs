@@ -11,7 +11,9 @@ internal sealed record LastReplicaRule(V1Node Node, bool IsForGood)
 
     public static bool HasPlenty(LiveReplicas replicas, int taken) => replicas.Available - taken >= Plenty;
 
-    /// <summary>The pod among the due ones that must stay, or null. Other drains take some pods, given by uid.</summary>
+    /// <summary>
+    /// The pod among the due ones that must stay, or null. Other drains take some pods, given by uid.
+    /// </summary>
     public V1Pod? Keep(LiveReplicas replicas, IReadOnlyList<V1Pod> due, IReadOnlySet<string> taken)
     {
         var working = replicas.Working.Select(pod => pod.Uid()).ToList();
@@ -30,9 +32,12 @@ internal sealed record LastReplicaRule(V1Node Node, bool IsForGood)
             .Last();
     }
 
-    /// <summary>The plan announces pods that wait for this node's return, and those that lose their place with it.</summary>
+    /// <summary>
+    /// The plan announces pods that wait for this node's return, and those that lose their place with it.
+    /// </summary>
     public bool AwaitsRoom(LiveReplicas replicas) =>
         replicas.LacksOnlyRoom && (IsForGood || replicas.Starting.Any(MayReturn));
 
-    private bool MayReturn(V1Pod pod) => NodeFit.IsSelected(Node, pod) && !NodeFit.Untolerated(Node, pod).Any();
+    private bool MayReturn(V1Pod pod) =>
+        NodeFit.IsSelected(Node, pod) && !NodeFit.Untolerated(Node, pod).Any();
 }

@@ -19,7 +19,9 @@ internal sealed class LastReplicas(ClusterScope scope, KubernetesApi api, LastRe
 
     public async Task<bool> IsAcceptedAsync(WorkloadId id) => (await Moved).Accepted.Contains(id);
 
-    /// <summary>Returns the pods that must stay, each with the reason. Throws once a successor is overdue.</summary>
+    /// <summary>
+    /// Returns the pods that must stay, each with the reason. Throws once a successor is overdue.
+    /// </summary>
     public async Task<Dictionary<V1Pod, string>> KeepAsync(IEnumerable<V1Pod> due)
     {
         var serving = due.Where(Workload.IsReady).ToLookup(WorkloadId.Of);
@@ -28,7 +30,8 @@ internal sealed class LastReplicas(ClusterScope scope, KubernetesApi api, LastRe
         foreach (var replicas in guarded)
         {
             var taken = (await Moved).TakenBeside(_name, replicas.Id).Count + serving[replicas.Id].Count();
-            workloads.Add(LastReplicaRule.HasPlenty(replicas, taken) ? replicas : await WithPodsAsync(replicas));
+            workloads.Add(
+                LastReplicaRule.HasPlenty(replicas, taken) ? replicas : await WithPodsAsync(replicas));
         }
 
         var last = workloads.Count == 0 ? [] : await RecordAsync(workloads, serving);
@@ -45,7 +48,9 @@ internal sealed class LastReplicas(ClusterScope scope, KubernetesApi api, LastRe
         return mustStop ? throw Stop(kept.Values) : kept;
     }
 
-    /// <summary>For a Deployment whose other replica is overdue. Null if the drain may continue without one.</summary>
+    /// <summary>
+    /// For a Deployment whose other replica is overdue. Null if the drain may continue without one.
+    /// </summary>
     public async Task<WorkloadException?> ObjectAsync(WorkloadId id)
     {
         if (await GuardedAmongAsync([id]) is not [var found])
@@ -72,11 +77,13 @@ internal sealed class LastReplicas(ClusterScope scope, KubernetesApi api, LastRe
     /// <summary>The pods of a dead node serve nobody, and a recovery never waits for health.</summary>
     private async Task<List<LiveReplicas>> GuardedAmongAsync(IEnumerable<WorkloadId> workloads)
     {
-        var ids = workloads.Where(id => LiveReplicas.Covers(id) && !DrainForecast.IsInBackground(id)).ToList();
+        var ids =
+            workloads.Where(id => LiveReplicas.Covers(id) && !DrainForecast.IsInBackground(id)).ToList();
         if (ids.Count == 0 || !rule.Node.IsReady() || (await scope.FootprintAsync()).IsRecovery)
             return [];
 
-        var readings = ids.Except((await Moved).Accepted).Select(id => LiveReplicas.FindAsync(api, id, _token));
+        var readings =
+            ids.Except((await Moved).Accepted).Select(id => LiveReplicas.FindAsync(api, id, _token));
         return [.. (await Task.WhenAll(readings)).OfType<LiveReplicas>()];
     }
 
@@ -104,7 +111,9 @@ internal sealed class LastReplicas(ClusterScope scope, KubernetesApi api, LastRe
         return last;
     }
 
-    /// <summary>Replicas that share a ReadWriteOnce volume can only move together, as the plan says.</summary>
+    /// <summary>
+    /// Replicas that share a ReadWriteOnce volume can only move together, as the plan says.
+    /// </summary>
     private async Task<HashSet<WorkloadId>> BoundByVolumeAsync(List<LiveReplicas> workloads)
     {
         var claims =

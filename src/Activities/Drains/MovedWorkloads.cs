@@ -37,9 +37,12 @@ internal sealed record MovedWorkloads
 
     /// <summary>The pods that the drains of other nodes take.</summary>
     public HashSet<string> TakenBeside(string node, WorkloadId workload) =>
-        [.. Moves.Where(move => move.Workload == workload && move.Node != node).SelectMany(move => move.Pods)];
+        [.. Moves.Where(move => move.Workload == workload
+            && move.Node != node).SelectMany(move => move.Pods)];
 
-    /// <summary>The replicas that end a turn. The pods of another open turn may be waiting for their node.</summary>
+    /// <summary>
+    /// The replicas that end a turn. The pods of another open turn may be waiting for their node.
+    /// </summary>
     public int Expected(Move move, int desired) =>
         Math.Min(move.Before, desired) - TakenBeside(move.Node, move.Workload).Count;
 
@@ -47,7 +50,8 @@ internal sealed record MovedWorkloads
     {
         var open = Moves.Where(other => other.Workload == move.Workload).ToList();
         var earlier = open.Find(other => other.Node == move.Node)?.Pods ?? [];
-        var merged = move with { Pods = [.. earlier.Union(move.Pods)], Before = open.FirstOrDefault(move).Before };
+        var merged =
+            move with { Pods = [.. earlier.Union(move.Pods)], Before = open.FirstOrDefault(move).Before };
         return this with { Moves = [.. Without(move).Moves, merged] };
     }
 

@@ -21,7 +21,8 @@ public sealed class WaitForWorkloads : ClusterActivity, IUnplanned, ISafeguard
     {
         var node = Turn.NodeOf(scope.Context);
         var moved = await MovedWorkloads.ReadAsync(scope);
-        var moves = moved.Moves.Where(move => move.Node == node || move.Node == $"{scope.Cluster}-{node}").ToList();
+        var moves =
+            moved.Moves.Where(move => move.Node == node || move.Node == $"{scope.Cluster}-{node}").ToList();
         if (moves.Count == 0)
             return Progress.Skipped;
 
@@ -68,11 +69,15 @@ public sealed class WaitForWorkloads : ClusterActivity, IUnplanned, ISafeguard
         return null;
     }
 
-    /// <summary>The plan names the pods that need a deleted machine, or a node that a person has cordoned.</summary>
+    /// <summary>
+    /// The plan names the pods that need a deleted machine, or a node that a person has cordoned.
+    /// </summary>
     private static async Task<bool> IsBackAsync(KubernetesApi api, Move move, CancellationToken token) =>
         !move.IsForGood && await api.NodeAsync(move.Node, token) is { } node && !node.IsCordoned();
 
-    /// <summary>False if a turn has ended whose missing pods were allowed for. The last turn must see them all.</summary>
+    /// <summary>
+    /// False if a turn has ended whose missing pods were allowed for. The last turn must see them all.
+    /// </summary>
     private static async Task<bool> TryEndAsync(ClusterScope scope, MovedWorkloads seen, List<Move> arrived)
     {
         var isCurrent = true;

@@ -161,8 +161,11 @@ public sealed class KubernetesApi(string server, HttpClient http) : IDisposable
         return await BodyAsync(strict.StatusCode == HttpStatusCode.BadRequest ? strict : response, what, cancellationToken);
     }
 
-    /// <summary>The API server validates and admits a new object before it notices that the name is taken.</summary>
-    internal async Task ValidateAsNewAsync(string path, JsonObject manifest, CancellationToken cancellationToken)
+    /// <summary>
+    /// The API server validates and admits a new object before it notices that the name is taken.
+    /// </summary>
+    internal async Task ValidateAsNewAsync(
+        string path, JsonObject manifest, CancellationToken cancellationToken)
     {
         using var response = await CreateDryAsync(path, manifest, cancellationToken);
         if (response.StatusCode != HttpStatusCode.Conflict)
@@ -232,7 +235,8 @@ public sealed class KubernetesApi(string server, HttpClient http) : IDisposable
         return await http.PatchAsync($"{path}?fieldManager={manager}", content, late.Token);
     }
 
-    private async Task<HttpResponseMessage> CreateDryAsync(string path, JsonObject manifest, CancellationToken token)
+    private async Task<HttpResponseMessage> CreateDryAsync(
+        string path, JsonObject manifest, CancellationToken token)
     {
         using var content = Content(manifest, "application/json");
         var collection = path[..path.LastIndexOf('/')];

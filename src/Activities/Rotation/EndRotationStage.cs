@@ -25,7 +25,8 @@ public sealed class EndRotationStage : ClusterActivity, IUnplanned
         if (rotation.IssuedAt is not null)
             return Progress.Done;
 
-        await scope.OnEachAsync(scope.Plan.AllNodes, node => BeginRotationStage.CheckAsync(scope, node, isFirst: false));
+        await scope.OnEachAsync(
+            scope.Plan.AllNodes, node => BeginRotationStage.CheckAsync(scope, node, isFirst: false));
         scope.Secrets.SaveRotation(scope.Cluster, rotation with { IssuedAt = scope.Clock.GetUtcNow() });
 
         return Progress.Done;

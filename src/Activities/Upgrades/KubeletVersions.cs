@@ -6,7 +6,9 @@ namespace Masterplan.Activities.Upgrades;
 
 internal static class KubeletVersions
 {
-    /// <summary>The Ready nodes that report another version. A node that is away is left to its repair.</summary>
+    /// <summary>
+    /// The Ready nodes that report another version. A node that is away is left to its repair.
+    /// </summary>
     public static async Task<List<string>> LackingAsync(ClusterScope scope, string version)
     {
         var api = await scope.AnyApiServerAsync();

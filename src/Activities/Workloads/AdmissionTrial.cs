@@ -55,7 +55,9 @@ internal static class AdmissionTrial
             && HasSameServers(scope);
     }
 
-    /// <summary>Whether the plan has deleted a Service, policy or user of a quota that may cause the refusal.</summary>
+    /// <summary>
+    /// Whether the plan has deleted a Service, policy or user of a quota that may cause the refusal.
+    /// </summary>
     public static bool MayBeLifted(ClusterScope scope, string space, KubernetesException refusal) =>
         scope.Preview is not null
         && refusal.Answer is var (status, text)
@@ -63,16 +65,21 @@ internal static class AdmissionTrial
 
     public static bool MayBeLifted(ClusterScope scope, string space, TrialRefusal refusal)
     {
-        var deleted = FutureCluster.Now(scope).Objects.Where(one => one.Content is null).Select(one => one.Id);
+        var deleted =
+            FutureCluster.Now(scope).Objects.Where(one => one.Content is null).Select(one => one.Id);
         return refusal.Cause switch
         {
             RefusalCause.Quota => deleted.Any(id => id.Namespace == space),
-            RefusalCause.Invalid => refusal.IsOfTakenAddress && deleted.Any(id => id.Kind is "Service" or "Namespace"),
-            _ => deleted.Any(id => DecidingKinds.Contains(id.Kind) && (id.Namespace == space || id.Namespace is "")),
+            RefusalCause.Invalid =>
+                refusal.IsOfTakenAddress && deleted.Any(id => id.Kind is "Service" or "Namespace"),
+            _ =>
+                deleted.Any(id => DecidingKinds.Contains(id.Kind) && (id.Namespace == space || id.Namespace is "")),
         };
     }
 
-    /// <summary>An apply would be checked as an update of the predecessor, so its successor is tried as a creation.</summary>
+    /// <summary>
+    /// An apply would be checked as an update of the predecessor, so its successor is tried as a creation.
+    /// </summary>
     public static async Task<TrialRefusal?> RunAsync(
         ClusterScope scope, KubernetesApi api, string path, JsonObject item, bool hasPredecessor = false)
     {

@@ -4,10 +4,14 @@ using Masterplan.Activities.Kubernetes.Drain;
 
 namespace Masterplan.Activities.Workloads;
 
-/// <summary>The replicas of a workload. Its pods are read only on demand, because there may be many.</summary>
+/// <summary>
+/// The replicas of a workload. Its pods are read only on demand, because there may be many.
+/// </summary>
 internal sealed record LiveReplicas(WorkloadId Id, JsonObject Controller)
 {
-    /// <summary>Without a readiness probe, a crashing container is ready for a moment after each restart.</summary>
+    /// <summary>
+    /// Without a readiness probe, a crashing container is ready for a moment after each restart.
+    /// </summary>
     private static readonly TimeSpan Probation = TimeSpan.FromSeconds(30);
 
     public int Desired => Controller.Integer("spec.replicas") ?? 1;
@@ -30,7 +34,8 @@ internal sealed record LiveReplicas(WorkloadId Id, JsonObject Controller)
         id.Kind is WorkloadId.Deployment or "StatefulSet" or "ReplicaSet" or "ReplicationController";
 
     /// <summary>Null if the workload is deleted.</summary>
-    public static async Task<LiveReplicas?> FindAsync(KubernetesApi api, WorkloadId id, CancellationToken token)
+    public static async Task<LiveReplicas?> FindAsync(
+        KubernetesApi api, WorkloadId id, CancellationToken token)
     {
         var group = id.Kind == "ReplicationController" ? "api/v1" : "apis/apps/v1";
         var plural = $"{id.Kind.ToLowerInvariant()}s";
@@ -41,7 +46,8 @@ internal sealed record LiveReplicas(WorkloadId Id, JsonObject Controller)
         return new(id, controller);
     }
 
-    public async Task<LiveReplicas> WithPodsAsync(KubernetesApi api, DateTimeOffset now, CancellationToken token)
+    public async Task<LiveReplicas> WithPodsAsync(
+        KubernetesApi api, DateTimeOffset now, CancellationToken token)
     {
         var path = Controller.Field("spec.selector.matchLabels") is JsonObject
             ? KubernetesApi.PodsPath(Controller)

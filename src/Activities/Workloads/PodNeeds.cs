@@ -154,7 +154,8 @@ internal sealed class PodNeeds(
 
         // A policy may treat a controller's pods differently, and old pods may release their quota.
         var isCertain = refusal.Cause == RefusalCause.Forbidden
-            || (refusal.Cause == RefusalCause.Quota && isNew && !AdmissionTrial.MayBeLifted(scope, _space, refusal));
+            || (refusal.Cause == RefusalCause.Quota && isNew
+                && !AdmissionTrial.MayBeLifted(scope, _space, refusal));
         return new(refusal.Text.Replace($"pods \"{Name}\"", "the pod", StringComparison.Ordinal), isCertain);
     }
 }

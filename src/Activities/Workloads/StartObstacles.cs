@@ -19,7 +19,9 @@ internal static class StartObstacles
     public static V1PodCondition? Unscheduled(V1Pod pod) =>
         pod.Status?.Conditions?.FirstOrDefault(one => one is { Type: "PodScheduled", Status: "False" });
 
-    /// <summary>A pod that a quota or a policy refuses does not exist, so its controller has the reason.</summary>
+    /// <summary>
+    /// A pod that a quota or a policy refuses does not exist, so its controller has the reason.
+    /// </summary>
     public static string? InStatusOf(JsonObject controller) => controller.Fields("status.conditions")
         .FirstOrDefault(condition => condition.String("type") == "ReplicaFailure")?.String("message");
 
@@ -45,7 +47,8 @@ internal static class StartObstacles
 
     private static string? OfContainers(V1Pod pod)
     {
-        var containers = (pod.Status?.InitContainerStatuses ?? []).Concat(pod.Status?.ContainerStatuses ?? []);
+        var containers =
+            (pod.Status?.InitContainerStatuses ?? []).Concat(pod.Status?.ContainerStatuses ?? []);
         var waiting = containers
             .Select(container => container.State?.Waiting)
             .FirstOrDefault(state => state?.Reason is not (null or "ContainerCreating" or "PodInitializing"));

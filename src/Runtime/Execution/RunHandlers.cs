@@ -66,7 +66,9 @@ public interface IActivitySkipHandler
 {
     Task OnSkippingAsync(ActivityExecutionContext context);
 
-    /// <summary>Whether the skip passes only a check within the step. The step then runs again for its work.</summary>
+    /// <summary>
+    /// Whether the skip passes only a check within the step. The step then runs again for its work.
+    /// </summary>
     bool Repeats(ActivityExecutionContext context) => false;
 }
 

@@ -10,7 +10,9 @@ using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Health.Rules;
 
-/// <summary>Each Ready node has the cluster's version. Gates and soaks read no records, so this stops none.</summary>
+/// <summary>
+/// Each Ready node has the cluster's version. Gates and soaks read no records, so this stops none.
+/// </summary>
 internal sealed class VersionRule : IHealthRule
 {
     private const int MostNamed = 5;
@@ -19,7 +21,9 @@ internal sealed class VersionRule : IHealthRule
 
     public IEnumerable<Condition> Judge(ClusterSnapshot snapshot)
     {
-        var wanted = snapshot.Upgrade is { Phase: UpgradePhase.Upgrading } upgrade ? upgrade.To : snapshot.Version;
+        var wanted = snapshot.Upgrade is { Phase: UpgradePhase.Upgrading } upgrade
+            ? upgrade.To
+            : snapshot.Version;
         var byVersion = snapshot.Built
             .Select(node => node.Name)
             .Where(snapshot.IsReady)
@@ -29,7 +33,8 @@ internal sealed class VersionRule : IHealthRule
             .SelectMany(nodes => Judge(snapshot, [.. nodes], nodes.Key!, wanted!));
     }
 
-    private static IEnumerable<Condition> Judge(ClusterSnapshot snapshot, List<string> nodes, string found, string wanted)
+    private static IEnumerable<Condition> Judge(
+        ClusterSnapshot snapshot, List<string> nodes, string found, string wanted)
     {
         if (snapshot.Upgrade is { Phase: UpgradePhase.RolledBack } rollback && found == rollback.To)
             return nodes.Select(node => LeftBehind(snapshot.Cluster, node, rollback));
@@ -38,8 +43,10 @@ internal sealed class VersionRule : IHealthRule
 
         var names = string.Join(", ", nodes.Take(MostNamed).Select(node => $"'{node}'"));
         var more = nodes.Count > MostNamed ? $" and {nodes.Count - MostNamed} more" : "";
-        var condition = new Condition($"version/{found}", "version") { Kind = ConditionKind.Component, Nodes = nodes }
-            .Fails("Nodes have another version", $"The kubelet of {names}{more} is {found} instead of {wanted}.");
+        var condition =
+            new Condition($"version/{found}", "version") { Kind = ConditionKind.Component, Nodes = nodes }
+            .Fails(
+                "Nodes have another version", $"The kubelet of {names}{more} is {found} instead of {wanted}.");
         return [Advise(condition, snapshot, Newer(found, wanted))];
     }
 
@@ -61,5 +68,7 @@ internal sealed class VersionRule : IHealthRule
     }
 
     private static string Newer(string found, string wanted) =>
-        KubernetesVersion.TryParse(found, out var version) && version > KubernetesVersion.Parse(wanted) ? found : wanted;
+        KubernetesVersion.TryParse(found, out var version) && version > KubernetesVersion.Parse(wanted)
+            ? found
+            : wanted;
 }

@@ -7,7 +7,9 @@ using Microsoft.EntityFrameworkCore;
 
 namespace Masterplan.Host.Clusters.Claims;
 
-/// <summary>Forgets a run's moved workloads with the run, and notes those whose interruption a person accepts.</summary>
+/// <summary>
+/// Forgets a run's moved workloads with the run, and notes those whose interruption a person accepts.
+/// </summary>
 internal sealed class MoveCleanup(IDbContextFactory<ClusterDatabase> databases)
     : IWorkflowCancellationHandler, IActivitySkipHandler
 {

@@ -12,5 +12,6 @@ internal sealed class DismissedRuns(ClaimBook claims)
         claims.Find<List<string>>(new(cluster, Kind))?.Exists(runs.Contains) == true;
 
     public void Add(string cluster, string run) =>
-        claims.Change<List<string>>(new(cluster, Kind), runs => [.. (runs ?? []).Union([run]).TakeLast(MostKept)]);
+        claims.Change<List<string>>(
+            new(cluster, Kind), runs => [.. (runs ?? []).Union([run]).TakeLast(MostKept)]);
 }

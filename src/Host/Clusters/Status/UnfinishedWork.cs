@@ -11,12 +11,16 @@ using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Status;
 
-/// <summary>Finds operations that were cancelled or failed after their first change, and whose goal is still open.</summary>
+/// <summary>
+/// Finds operations that were cancelled or failed after their first
+/// change, and whose goal is still open.
+/// </summary>
 internal sealed class UnfinishedWork(
     IServiceProvider services, IWorkflowInstances instances, ChangeLog changes, DismissedRuns dismissed)
 {
     /// <summary>After these, the whole cluster matches its spec.</summary>
-    private static readonly string[] Settling = [WorkflowIds.Bootstrap, WorkflowIds.Apply, WorkflowIds.Restore];
+    private static readonly string[] Settling =
+        [WorkflowIds.Bootstrap, WorkflowIds.Apply, WorkflowIds.Restore];
 
     /// <summary>An apply has a record of its own, which lists its open parts.</summary>
     private static readonly string[] Watched =
@@ -27,7 +31,8 @@ internal sealed class UnfinishedWork(
            select operation.Id,
     ];
 
-    public async Task<List<Condition>> FindAsync(ClusterStatus status, ClusterPlan plan, CancellationToken token)
+    public async Task<List<Condition>> FindAsync(
+        ClusterStatus status, ClusterPlan plan, CancellationToken token)
     {
         var filter = new InstanceFilter
         {
@@ -56,7 +61,9 @@ internal sealed class UnfinishedWork(
         return conditions;
     }
 
-    /// <summary>Whether a bootstrap completes its work. The spec has no keys, and a bootstrap changes no version.</summary>
+    /// <summary>
+    /// Whether a bootstrap completes its work. The spec has no keys, and a bootstrap changes no version.
+    /// </summary>
     private static bool FollowsSpec(Operation operation) =>
         operation is not KeyRotationOperation
         && !operation.Footprint.Does(Duties.ChangeVersion | Duties.RotateAuthorities);
@@ -75,7 +82,8 @@ internal sealed class UnfinishedWork(
             .Advise($"{repeat} To leave it as it is: `masterplan runs dismiss {run.Id}`.");
     }
 
-    private bool IsDismissed(WorkflowInstance run) => dismissed.HasAny(run.CorrelationId!, run.Id, run.RootInstanceId);
+    private bool IsDismissed(WorkflowInstance run) =>
+        dismissed.HasAny(run.CorrelationId!, run.Id, run.RootInstanceId);
 
     /// <summary>A list of runs lacks their inputs.</summary>
     private async Task<Attempt> ReadAsync(WorkflowInstance run, ClusterPlan plan, CancellationToken token)
@@ -128,5 +136,6 @@ internal sealed class UnfinishedWork(
         return false;
     }
 
-    private sealed record Attempt(WorkflowInstance Run, Operation Operation, OperationScope Scope, string? Replaced);
+    private sealed record Attempt(
+        WorkflowInstance Run, Operation Operation, OperationScope Scope, string? Replaced);
 }

@@ -12,7 +12,8 @@ internal sealed class LastReplica(Scene scene)
     private List<(string Uid, string? Node)> _working = [];
 
     private bool IsRecovering =>
-        scene.Runs.Has(WorkflowIds.Rollback, WorkflowIds.WorkerRepair, WorkflowIds.Restore, WorkflowIds.Recovery);
+        scene.Runs.Has(
+            WorkflowIds.Rollback, WorkflowIds.WorkerRepair, WorkflowIds.Restore, WorkflowIds.Recovery);
 
     public void Check(IReadOnlyList<NodeState> nodes)
     {
@@ -27,6 +28,7 @@ internal sealed class LastReplica(Scene scene)
         var hosts = before.ExceptBy(pods.Select(pod => pod.Uid()), pod => pod.Uid).Select(pod => pod.Node);
         var sound = nodes.Where(node => node.IsReady && !scene.Injuries.Open.ContainsKey(node.Name));
         if (cannotPull && sound.FirstOrDefault(node => hosts.Contains(node.Name)) is { } host)
-            scene.Break(Promise.Replica, $"The last working pod of an application was taken from '{host.Name}'.");
+            scene.Break(
+                Promise.Replica, $"The last working pod of an application was taken from '{host.Name}'.");
     }
 }

@@ -61,5 +61,6 @@ internal static class RegistryEvents
     }
 
     private static bool Deploy(Scene scene) =>
-        LogIn(scene) && scene.Workloads.Try(objects => Workloads.Create(objects, "deployments", Catalog, Deployment));
+        LogIn(scene)
+            && scene.Workloads.Try(objects => Workloads.Create(objects, "deployments", Catalog, Deployment));
 }

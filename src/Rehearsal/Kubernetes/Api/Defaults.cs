@@ -93,7 +93,9 @@ public static class Defaults
         spec["terminationGracePeriodSeconds"] ??= 30;
         spec["securityContext"] ??= new JsonObject();
         foreach (var container in spec.Items("containers"))
-            container["imagePullPolicy"] ??= IsLatest(container.Text("image") ?? "") ? "Always" : "IfNotPresent";
+            container["imagePullPolicy"] ??= IsLatest(container.Text("image") ?? "")
+                ? "Always"
+                : "IfNotPresent";
     }
 
     private static bool IsLatest(string image) => image.Split('/')[^1].Split(':') is [_] or [_, "latest"];
