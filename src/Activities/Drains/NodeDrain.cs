@@ -46,6 +46,13 @@ internal static class NodeDrain
         if (!forGood)
             pods = await SparedReplicas.ExceptAsync(scope, api, pods);
 
+        return await EmptyAsync(scope, api, node, pods, forGood);
+    }
+
+    private static async Task<Progress?> EmptyAsync(
+        ClusterScope scope, KubernetesApi api, V1Node node, IReadOnlyList<V1Pod> pods, bool forGood)
+    {
+        var name = node.Metadata.Name;
         var leaving = FoundAtStart(scope.Context, pods);
         var last = new LastReplicas(scope, api, new(node, forGood));
         var extras = new ExtraReplicas(scope, api, node, last);
@@ -75,7 +82,11 @@ internal static class NodeDrain
 
         // The replacement of an evicted pod should be scaled away before it starts.
         var isUrgent = evicted.Exists(pod => extras.Raised.Contains(WorkloadId.Of(pod)));
-        TimeSpan? delay = isUrgent ? Soon : null;
+        return Wait(name, leaving, refusal, isUrgent ? Soon : null);
+    }
+
+    private static Progress Wait(string name, List<V1Pod> leaving, string? refusal, TimeSpan? delay)
+    {
         if (refusal is not null)
             return Progress.NotYet($"Draining '{name}': {refusal}", delay);
 

@@ -1,7 +1,6 @@
 using Masterplan.Activities.Hooks;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
 using Masterplan.Host.Access;
 using Masterplan.Host.Clusters.Claims;
 using Masterplan.Host.Elsa.Definitions.Shipped;

@@ -64,14 +64,7 @@ internal static class HostServices
         .AddSingleton<IStepSecrets, Clusters.Runbooks.StepSecrets>()
         .AddSingleton<ICannedResponses, Clusters.Runbooks.CannedResults>()
         .AddSingleton<Activities.Runbooks.ICannedPrograms, Clusters.Runbooks.CannedResults>()
-        .AddSingleton<IWorkflowCancellationHandler, Clusters.Runbooks.ProgramCleanup>()
-        .AddSingleton<IWorkflowCancellationHandler, RunEnds>()
-        .AddSingleton<IWorkflowCancellationHandler, RunGoals>()
-        .AddSingleton<IWorkflowCancellationHandler, GateCleanup>()
-        .AddSingleton<IWorkflowCancellationHandler, MoveCleanup>()
-        .AddSingleton<IWorkflowCancellationHandler, HealthJobCleanup>()
-        .AddSingleton<IWorkflowCancellationHandler, ApplyParts>()
-        .AddSingleton<IWorkflowCancellationHandler, BucketRecords>()
+        .AddRunEndings()
         .AddSelftest()
         .AddSingleton<HealthRequests>()
         .AddSingleton<Activities.Health.IHealthRequests>(provider => provider.GetRequiredService<HealthRequests>())
@@ -116,6 +109,16 @@ internal static class HostServices
         .AddSingleton<AuditLog>()
         .AddSingleton<AccessStore>()
         .AddSingleton<Accounts>();
+
+    private static IServiceCollection AddRunEndings(this IServiceCollection services) => services
+        .AddSingleton<IWorkflowCancellationHandler, Clusters.Runbooks.ProgramCleanup>()
+        .AddSingleton<IWorkflowCancellationHandler, RunEnds>()
+        .AddSingleton<IWorkflowCancellationHandler, RunGoals>()
+        .AddSingleton<IWorkflowCancellationHandler, GateCleanup>()
+        .AddSingleton<IWorkflowCancellationHandler, MoveCleanup>()
+        .AddSingleton<IWorkflowCancellationHandler, HealthJobCleanup>()
+        .AddSingleton<IWorkflowCancellationHandler, ApplyParts>()
+        .AddSingleton<IWorkflowCancellationHandler, BucketRecords>();
 
     private static IServiceCollection AddSelftest(this IServiceCollection services) => services
         .AddSingleton<SelftestBook>()

@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-
 namespace Masterplan.Runtime.Authoring;
 
 public sealed record RuntimeOptions

@@ -70,8 +70,7 @@ internal static class HaproxyFiles
         var (id, option) = context.IngressToken is { } token
             ? ($"\n    unique-id-format {Word(token)}", " proxy-v2-options unique-id")
             : ("", "");
-        var stop = context.Spec.ReloadsHaproxy() ? SlowStop : QuickStop;
-        return Defaults(stop) + $"""
+        return Defaults(context.Spec.ReloadsHaproxy() ? SlowStop : QuickStop) + $"""
             frontend http
                 bind 0.0.0.0:80{id}
                 default_backend ingress-http

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Masterplan.Host.Simulation.Actors;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 
