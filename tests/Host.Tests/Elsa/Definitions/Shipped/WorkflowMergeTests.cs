@@ -88,7 +88,7 @@ public sealed class WorkflowMergeTests(SharedServer shared) : IClassFixture<Shar
     [InlineData("a1644880")]
     [InlineData("4d4f975d")]
     [InlineData("daf683ad")]
-    public void A_released_workflow_keeps_one_edit_and_nothing_that_Studio_has_added(string release)
+    public void A_released_workflow_keeps_a_setting_and_a_new_step_and_nothing_that_Studio_has_added(string release)
     {
         foreach (var old in Release.ReadFolder(Repository.PathOf("tests", "ReleasedWorkflows", release)))
         {
@@ -100,6 +100,7 @@ public sealed class WorkflowMergeTests(SharedServer shared) : IClassFixture<Shar
             var pairs = DefinitionNodes.All(yours["root"]).Join(DefinitionNodes.All(expected["root"]), KeyOf, KeyOf, (a, b) => new[] { a, b });
             foreach (var step in pairs.FirstOrDefault(pair => pair[0].ContainsKey("jitter")) ?? [])
                 step["jitter"] = JsonNode.Parse("""{"expression": {"type": "Literal", "value": 0.37}}""");
+            InsertAtCommonConnection(yours, expected);
 
             var merge = WorkflowMerge.Of(new(old.Document, yours, shipped.Document), Registry);
 
@@ -134,6 +135,24 @@ public sealed class WorkflowMergeTests(SharedServer shared) : IClassFixture<Shar
             variables = words[true].Select(word => new { id = word[1..], name = word[1..], typeName = "String" }),
             root = new { id = "Flow", type = "Elsa.Flowchart", activities = steps, connections },
         })!.AsObject();
+    }
+
+    private static void InsertAtCommonConnection(JsonObject one, JsonObject other)
+    {
+        var common = OnlyExits(one).Join(OnlyExits(other), line => $"{line}", line => $"{line}", (a, b) => new[] { a, b });
+        foreach (var line in common.FirstOrDefault() ?? [])
+        {
+            var chart = line.Root["root"]!;
+            chart["activities"]!.AsArray().Add((JsonNode)Step("Mine"));
+            chart["connections"]!.AsArray().Add(JsonNode.Parse($$"""{"source": {"activity": "Mine"}, "target": {{line["target"]}} }"""));
+            line["target"]!["activity"] = "Mine";
+        }
+
+        static IEnumerable<JsonObject> OnlyExits(JsonObject document) =>
+            from line in FlatWorkflow.Items(document["root"]!["connections"])
+            group line by WorkflowOutline.End(line["source"]) into exits
+            where exits.Count() == 1
+            select exits.Single();
     }
 
     private static JsonObject Step(string word)
