@@ -29,6 +29,17 @@ internal static partial class PackageSurface
         }
     }
 
+    /// <summary>A type that gets a new base class still is all that this class is, and has the members that it overrides.</summary>
+    public static IEnumerable<string> Inherited(IReadOnlyList<string> lines)
+    {
+        var bases = lines.Select(line => line.Split(": is ")).Where(parts => parts.Length == 2).ToList();
+        var ofBases =
+            from type in bases
+            join parent in bases on $"api {type[1]}" equals parent[0]
+            select $"{type[0]}: is {parent[1]}";
+        return ofBases.Concat(lines.Select(line => line.Replace(": public override ", ": public ")));
+    }
+
     /// <summary>Reads a copy, because the generator fails if the symbols beside an assembly are those of another build.</summary>
     private static string ApiOf(Assembly package)
     {
