@@ -36,15 +36,17 @@ public sealed class RestartAgents : ClusterActivity, IPreviewed
             if (found.GetValueOrDefault(mark.Path) == mark.Fact)
                 return await queue.LeaveAsync(node, pods: [], isUrgent: true);
 
-            var hasFlannel = scope.Plan.Spec.Network.IsFlannel();
-            var needsPlace = hasFlannel && scope.Plan.Node(node.Name).Role == NodeRole.Worker;
+            var isWorker = scope.Plan.Node(node.Name).Role == NodeRole.Worker;
+            var withFlannel = scope.Plan.Spec.Network.IsFlannel()
+                && (!isWorker || await KnowsAnyMasterAsync(scope, node));
+            var needsPlace = withFlannel && isWorker;
             if (needsPlace && await queue.EnterAsync(node) is { } queued)
             {
                 isAnyQueued = true;
                 return queued;
             }
 
-            string[] agents = hasFlannel ? [NodeUnits.Flanneld, NodeUnits.Kubelet] : [NodeUnits.Kubelet];
+            string[] agents = withFlannel ? [NodeUnits.Flanneld, NodeUnits.Kubelet] : [NodeUnits.Kubelet];
             await scope.RestartAsync(node, agents);
             await node.UploadAsync([mark], scope.CancellationToken);
             return needsPlace ? Progress.NotYet($"Node '{node.Name}' restarts its agents") : null;
@@ -52,4 +54,15 @@ public sealed class RestartAgents : ClusterActivity, IPreviewed
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
+
+    /// <summary>
+    /// After the loss of all masters, flanneld would not start. It restarts when it gets their new addresses.
+    /// </summary>
+    private static async Task<bool> KnowsAnyMasterAsync(ClusterScope scope, INode worker)
+    {
+        var read = new NodeCommand("cat", $"{NodePaths.Units}/{NodeUnits.Flanneld}");
+        var unit = await worker.AskAsync(read, scope.CancellationToken);
+        var masters = await scope.MasterAddressesAsync();
+        return masters.Any(master => unit.Output.Contains($"//{master.Value}:", StringComparison.Ordinal));
+    }
 }

@@ -90,6 +90,7 @@ internal sealed class RestartQueue(ClusterScope scope)
         if (await node.UnreadyAsync(units, scope.CancellationToken) is [var unit, ..])
             return unit;
 
+        // The spec may give kube-proxy another port.
         var sockets = await node.MustRunAsync(scope.CancellationToken, "ss", "-Hltnp");
         var listens = sockets.Contains($"\"{StaticPods.KubeProxy}\"", StringComparison.Ordinal)
             || ListeningPort.Find(sockets, [KubeProxyPort]) is not null;

@@ -23,4 +23,9 @@ public sealed class RequestsTests
         history = history with { Spec = history.Spec with { AddOns = addOns } };
         return history.ShouldReachAsync($"{workflow} has succeeded");
     }
+
+    [Fact]
+    [Trait("Length", "long")]
+    public Task Recovery_from_the_loss_of_all_masters_keeps_the_pod_network_running() =>
+        Script.Of(masters: 1, "backup; masters-lost").ShouldReachAsync("cluster-recovery has succeeded");
 }
