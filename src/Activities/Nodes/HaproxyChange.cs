@@ -14,6 +14,11 @@ internal sealed class HaproxyChange(ClusterScope scope, INode node, NodeConfigur
     private static readonly NodeCommand Reload =
         new(["socat", "-t", "30", "-", $"UNIX-CONNECT:{HaproxyFiles.Socket}"], "reload\n");
 
+    /// <summary>The socket is closed for a moment during a reload.</summary>
+    private static readonly NodeCommand ShowProcesses = new(
+        ["socat", "-t", "30", "-", $"UNIX-CONNECT:{HaproxyFiles.Socket},retry=100,interval=0.1"],
+        "show proc\n");
+
     /// <summary>Gives new files to an haproxy that can reload. Returns the changes that are left.</summary>
     public async Task<NodeChanges> ReloadAsync(NodeChanges changes)
     {
@@ -102,8 +107,7 @@ internal sealed class HaproxyChange(ClusterScope scope, INode node, NodeConfigur
     private async Task RequestReloadAsync()
     {
         var answer = await node.AskAsync(Reload, scope.CancellationToken);
-        var hasReloaded = answer.Output.StartsWith("Success=1", StringComparison.Ordinal);
-        if (!hasReloaded && await CountListenersAsync() > 0)
+        if (!await HasReloadedAsync(answer) && await CountListenersAsync() > 0)
         {
             var reason = $"{answer.Output} {answer.Error}".ReplaceLineEndings(" ").Trim();
             throw new NodeException(
@@ -112,6 +116,18 @@ internal sealed class HaproxyChange(ClusterScope scope, INode node, NodeConfigur
         }
 
         await node.DeleteAsync([HaproxyFiles.ReloadDue.Path], scope.CancellationToken);
+    }
+
+    /// <summary>Before 2.7, haproxy gives no answer, and counts the failures since its last success.</summary>
+    private async Task<bool> HasReloadedAsync(CommandResult answer)
+    {
+        if (!answer.Succeeded || !string.IsNullOrWhiteSpace(answer.Output))
+            return answer.Output.StartsWith("Success=1", StringComparison.Ordinal);
+        var processes = await node.AskAsync(ShowProcesses, scope.CancellationToken);
+        // The master process executes itself a second time, which may close this connection too.
+        if (string.IsNullOrWhiteSpace(processes.Output))
+            processes = await node.AskAsync(ShowProcesses, scope.CancellationToken);
+        return processes.Output.Contains("[failed: 0]", StringComparison.Ordinal);
     }
 
     private async Task<int> CountListenersAsync()
