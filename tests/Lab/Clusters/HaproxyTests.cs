@@ -22,8 +22,10 @@ public sealed class HaproxyTests(BuiltCluster lab)
     {
         var first = await ProcessAsync();
         await lab.Node(Worker).RunAsync("sed", "-i", "s/uid: \"/&0/", Manifest);
+        // While the old pod stops, a process from before a reload may answer.
         await LabCluster.UntilAsync(
-            "the edited pod runs", async () => await ProcessAsync() is { } now && now != first);
+            "the edited pod serves",
+            async () => await ProcessAsync() is { } now && now != first && await AcceptsAsync());
 
         await ShouldChangeWithoutGapAsync();
     }
