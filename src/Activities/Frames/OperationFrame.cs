@@ -24,7 +24,7 @@ public sealed class OperationFrame : Frame
     private readonly ReleaseDisruptionLock _release = new() { Id = "Release" };
     private readonly WaitForControlPlane _wait = WaitStep("ControlPlane", minutes: 10, mayFail: false);
     private readonly WaitForControlPlane _tryWait = WaitStep("TryControlPlane", minutes: 1, mayFail: true);
-    private readonly PassGate _gate = new() { Id = "Gate" };
+    private readonly PassGate _gate = new() { Id = "Gate", AssumesBaseline = true };
 
     private readonly CopyBackups _bucket = new()
     {

@@ -1,3 +1,4 @@
+using Masterplan.Activities.AddOns;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Traffic;
@@ -54,6 +55,21 @@ internal sealed record Baseline(string Cluster, IReadOnlyList<Condition> Problem
         var checks = HealthRules.Checks(plan.Spec.Health)
             .Select(item => new Condition(CheckVerdict.KeyOf(item.Check), "check"));
         return new(plan.Name, [.. checks]) { HasControls = true };
+    }
+
+    /// <summary>The bootstraps of the first releases note no baseline, and only warn of add-ons that they lack.</summary>
+    public static async Task AssumeUnlessNotedAsync(ClusterScope scope)
+    {
+        if (await FindAsync(scope) is not null)
+            return;
+
+        var missing =
+            from addOn in AddOn.All
+            where addOn.IsWanted(scope.Plan.Spec)
+            from item in addOn.Render(scope.Plan)
+            let key = $"add-on/{item["metadata"]!["name"]}/missing"
+            select new Condition(key, addOn.Name).Fails("An add-on is missing", "No step installs it.");
+        await AcceptAsync(scope, [.. OfNewCluster(scope.Plan).Problems, .. missing]);
     }
 
     public static bool CutsOff(Condition condition) =>

@@ -20,6 +20,8 @@ public sealed class PassGate : ClusterActivity, IUnplanned, ISafeguard
     /// <summary>Tests the nodes that have joined since the step's owner began.</summary>
     internal bool OfNewNodes { get; init; }
 
+    internal bool AssumesBaseline { get; init; }
+
     internal static void CountNewNodesFromNow(ActivityExecutionContext owner) =>
         owner.SetProperty(SinceKey, owner.GetRequiredService<TimeProvider>().GetUtcNow());
 
@@ -30,6 +32,9 @@ public sealed class PassGate : ClusterActivity, IUnplanned, ISafeguard
 
         if (await ChooseAsync(scope) is not { } nodes)
             return Progress.Skipped;
+
+        if (AssumesBaseline)
+            await Baseline.AssumeUnlessNotedAsync(scope);
 
         var verdict = await new GateLook(scope, nodes).JudgeAsync();
         if (verdict.Waiting is { } waiting)
