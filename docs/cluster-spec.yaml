@@ -289,7 +289,7 @@ maintenance:
   # Whether a drain first adds a replica to a Deployment that would otherwise have a gap, or whose budget allows no
   # eviction. Clusters of earlier releases have it switched off.
   extraReplicas: true
-  # How many minutes a drain waits for an extra replica before it continues without one, 1 to 45.
+  # How many minutes a run waits for an extra replica, or for a moved pod that cannot start, 1 to 45.
   extraReplicaMinutes: 5
 
 # When workers that stay NotReady are repaired. Clusters of earlier releases have it switched off.
