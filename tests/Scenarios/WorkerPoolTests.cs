@@ -71,7 +71,7 @@ public sealed class WorkerPoolTests
         {
             open.Add(line["node"]);
             most = Math.Max(most, open.Count);
-            if (line["activity"] == "Turn.Uncordon" && line.Event == "Completed")
+            if (line["activity"] == "Turn.Workloads" && line.Event == "Completed")
                 open.Remove(line["node"]);
         }
 

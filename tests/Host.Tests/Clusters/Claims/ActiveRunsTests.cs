@@ -61,7 +61,8 @@ public sealed class ActiveRunsTests
     {
         await server.Services.GetRequiredService<IWorkflowDefinitions>().ImportAsync(Waiting.Replace("NAME", workflow), Token);
         using var events = server.Services.GetRequiredService<IRunEvents>().Subscribe();
-        var run = await server.Services.GetRequiredService<IWorkflowRuntime>().StartAsync(new(workflow) { CorrelationId = "demo" }, Token);
+        var request = new StartRequest(workflow) { CorrelationId = "demo", Input = { ["Cluster"] = "demo" } };
+        var run = await server.Services.GetRequiredService<IWorkflowRuntime>().StartAsync(request, Token);
         await events.ReadAllAsync(Token).FirstAsync(happened => happened.InstanceId == run && happened.ActivityId == "go", Token);
         return run;
     }
