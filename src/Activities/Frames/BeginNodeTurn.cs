@@ -82,7 +82,7 @@ public sealed class BeginNodeTurn : ClusterActivity, IPreviewed, ISafeguard
             return;
 
         turn.TryGetWorkflowInput<string>("Version", out var target);
-        var isUpgraded = turn.Activity is NodeTurn { Around: WorkflowIds.NodeUpgrade }
+        var isUpgraded = NodeTurn.RulesOf(turn).ChangesVersion
             && (await scope.NodeAsync(node)).Version == $"{KubernetesVersion.Parse(target ?? "")}";
         if (!isUpgraded)
             turn.SetProperty(NodeTurn.HasHooksKey, true);

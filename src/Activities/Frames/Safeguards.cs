@@ -24,7 +24,7 @@ internal static class Safeguards
 
     public static Dictionary<string, TurnRules> Turns { get; } = new()
     {
-        [WorkflowIds.NodeUpgrade] = new("upgrade", ForUpgrade) { Uncordons = true, MayLeaveBroken = true },
+        [WorkflowIds.NodeUpgrade] = new("upgrade", ForUpgrade) { Uncordons = true, ChangesVersion = true },
         [WorkflowIds.NodeReboot] = new("reboot", "the reboot of {Node}")
         {
             Quorum = QuorumRule.AllMembers,

@@ -24,8 +24,8 @@ internal sealed record TurnRules(string Reason, string LockPurpose)
     /// <summary>False if the operation's ending tests the whole cluster instead.</summary>
     public bool PassesGate { get; init; } = true;
 
-    /// <summary>In a recovery, the body leaves a broken worker to its repair.</summary>
-    public bool MayLeaveBroken { get; init; }
+    /// <summary>The input Version names the target. A rollback leaves a broken worker to its repair.</summary>
+    public bool ChangesVersion { get; init; }
 }
 
 /// <summary>The state of etcd in which the turn of a master may begin.</summary>

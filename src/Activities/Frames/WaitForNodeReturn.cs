@@ -21,7 +21,7 @@ public sealed class WaitForNodeReturn : NodeActivity, IUnplanned, ISafeguard
     {
         var progress = await LookAsync(scope, name);
         var rules = NodeTurn.RulesOf(scope.Context.ParentActivityExecutionContext!);
-        if (progress.IsDone || !rules.MayLeaveBroken)
+        if (progress.IsDone || !rules.ChangesVersion)
             return progress;
 
         return (await scope.FootprintAsync()).IsRecovery ? Progress.Skipped : progress;

@@ -1,6 +1,5 @@
 using Masterplan.Activities.Hooks;
 using Masterplan.Activities.Lifecycle.Settings;
-using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Clusters.Runs;
@@ -28,8 +27,6 @@ internal sealed class HookEnds(
     {
         foreach (var claim in await book.HeldByAsync(instance.Id, cancellationToken))
             await Runner.HandOverAsync(claim, HookClaim.Aborted, cancellationToken);
-        if (instance.DefinitionId == WorkflowIds.ProblemCheck)
-            await HandOverOrphansAsync(cancellationToken);
         if (instance.DefinitionId != RunDetachedHooks.Workflow)
             return;
 
@@ -76,7 +73,7 @@ internal sealed class HookEnds(
     }
 
     /// <summary>A run ends even if its handlers fail, so the periodic check tries again.</summary>
-    private async Task HandOverOrphansAsync(CancellationToken token)
+    public async Task HandOverOrphansAsync(CancellationToken token)
     {
         foreach (var claim in await book.ListAsync(token))
         {

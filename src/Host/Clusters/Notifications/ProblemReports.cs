@@ -19,6 +19,7 @@ internal sealed class ProblemReports(
     ClusterRegistry registry,
     ClusterWatch watch,
     UsersRuns usersRuns,
+    HookEnds hooks,
     TimeProvider clock)
     : IProblemReports
 {
@@ -32,6 +33,7 @@ internal sealed class ProblemReports(
     {
         List<Notice> current = [.. await SuspendedAsync(cancellationToken), .. await FailedAsync(cancellationToken)];
         await notifier.ReconcileAsync(current, problem => Is(problem, Suspended) || Is(problem, Failed), cancellationToken);
+        await hooks.HandOverOrphansAsync(cancellationToken);
     }
 
     public async Task OfClustersAsync(CancellationToken cancellationToken)

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Claims;
+using Masterplan.Activities.Frames;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
@@ -27,7 +28,7 @@ internal sealed class UnfinishedWork(
     [
         .. from operation in Operation.All
            where operation.Footprint.Reach is not (Reach.Harmless or Reach.Watching)
-           where operation.Id != WorkflowIds.Apply
+           where !operation.Footprint.Does(Duties.ApplySpec)
            select operation.Id,
     ];
 
@@ -74,7 +75,7 @@ internal sealed class UnfinishedWork(
         var command = $"{operation.Command} {operation.Switch ?? attempt.Replaced}".TrimEnd();
         var ending = run.SubStatus == WorkflowSubStatus.Cancelled ? "was cancelled" : "failed";
         var cause = $"'{command}' stopped halfway: run {run.Id} {ending} after it had changed the cluster.";
-        var repeat = FollowsSpec(operation) && operation.Id != WorkflowIds.Bootstrap
+        var repeat = FollowsSpec(operation) && !operation.Footprint.Does(Duties.ConfigureCluster)
             ? $"Repeat the operation, or bring the cluster to its spec with `masterplan bootstrap {scope.Cluster}`."
             : "Repeat the operation.";
         return new Condition($"unfinished/{run.Id}", "run") { Kind = ConditionKind.Care }
@@ -92,7 +93,7 @@ internal sealed class UnfinishedWork(
         input.Values[RunInput.ClusterName] = plan.Name;
         var scope = new OperationScope(services, input, token) { Run = run.Id, Began = run.CreatedAt };
         var operation = Operation.Find(run.DefinitionId)!;
-        var isReplacement = run.DefinitionId is WorkflowIds.WorkerReplace or WorkflowIds.MasterReplace;
+        var isReplacement = Safeguards.Turns.GetValueOrDefault(run.DefinitionId) is { Replaces: true };
         return new(run, operation, scope, isReplacement ? operation.GoalOf(scope, plan)!.Replaced : null);
     }
 
