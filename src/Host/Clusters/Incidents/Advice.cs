@@ -293,7 +293,7 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
             + "To continue without proof, skip this step.",
             [Compact, .. NodeOrService.Ways]),
         ["Health"] = Api,
-        ["Hooks"] = "Check that Masterplan's database answers. `masterplan runs` lists the runs of the hooks.",
+        ["Hooks"] = "Check that Masterplan's database answers.",
         ["Runbooks"] = new(
             $"`masterplan status {Name}` shows a failed node and its remedy, "
             + "and `kubectl describe` the state of an object.",
