@@ -24,6 +24,8 @@ public abstract class Frame : Activity, IFrame, IUnplanned
     /// <summary>The frame leaves these to a drawing that has them, because its author may need steps before them.</summary>
     private protected abstract IEnumerable<IActivity> Drawable { get; }
 
+    bool IFrame.RunsInBatches => Safeguards.Turns.ContainsKey(Around);
+
     bool IFrame.StandsInFor(string type) => !Drawn.Contains(type) && Drawable.Any(step => step.Type == type);
 
     bool IComposite.Supplies(IActivity step, string input) => false;

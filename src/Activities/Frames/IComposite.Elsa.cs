@@ -15,5 +15,7 @@ internal interface IFrame : IComposite
 {
     const string IsLateKey = "HasLateFrames";
 
+    bool RunsInBatches { get; }
+
     bool StandsInFor(string type);
 }

@@ -77,7 +77,7 @@ public sealed class BulkDispatchWorkflows : Activity
             progress.Failed.Add(end with { WorkflowOutput = null });
         context.JournalData["ended"] = progress.Ended;
         context.JournalData["total"] = progress.Total;
-        if (progress.Next < progress.Total)
+        if (progress.Next < progress.Total && !progress.AwaitsBatch())
             await DispatchNextAsync(context, progress, context.GetVariable<List<object?>>(ItemsName)!, waits: true);
         context.SetProperty(ProgressKey, progress);
         if ((end.IsFailed ? ChildFaulted : ChildCompleted) is { } port)
@@ -104,8 +104,10 @@ public sealed class BulkDispatchWorkflows : Activity
     {
         var dispatcher = context.GetRequiredService<ChildDispatcher>();
         var definition = items.Count == 0 ? null : await dispatcher.PublishedAsync(WorkflowDefinitionId.Get(context));
+        var frame = definition is null ? null : (await dispatcher.GraphAsync(definition.Id)).Workflow.Frame;
+        progress.IsInBatches = frame is IFrame { RunsInBatches: true };
         var bound = waits && context.Get(MaxConcurrency) is > 0 and var max ? max : int.MaxValue;
-        for (; progress.Next < progress.Total && progress.Dispatched - (progress.Ended - progress.Done.Count) < bound; progress.Next++)
+        for (; progress.Next < progress.Total && progress.Running() < bound; progress.Next++)
         {
             if (progress.Done.Contains(progress.Next))
                 continue;
@@ -142,7 +144,7 @@ public sealed class BulkDispatchWorkflows : Activity
 
     private async ValueTask FinishIfEndedAsync(ActivityExecutionContext context, BulkProgress progress)
     {
-        if (progress.Ended < progress.Total || context.Children.Count > 0)
+        if (progress.Running() > 0 || context.Children.Count > 0)
             return;
         context.Set((Output?)Result, await context.GetRequiredService<ChildDispatcher>().OutputsAsync(context), "Result");
         if (progress.Failed.Count == 0)
@@ -181,6 +183,12 @@ internal sealed class BulkProgress
     public List<int> Done { get; set; } = [];
 
     public List<ChildEnd> Failed { get; set; } = [];
+
+    public bool IsInBatches { get; set; }
+
+    public int Running() => Dispatched - (Ended - Done.Count);
+
+    public bool AwaitsBatch() => IsInBatches && (Running() > 0 || Failed.Count > 0);
 }
 
 internal sealed record ChildEnd(

@@ -14,4 +14,7 @@ public interface IFrame : IComposite
 
     /// <summary>Whether the frame runs a step of this type before its body, only because the drawing lacks it.</summary>
     bool StandsInFor(string type) => false;
+
+    /// <summary>Whether a bulk dispatch starts further runs only after all of its earlier ones have succeeded.</summary>
+    bool RunsInBatches => false;
 }

@@ -137,6 +137,24 @@ public sealed class MovedWorkloadsTests
         working.ShouldBe([1, 2, 2, workers, 0]);
     }
 
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task A_stopped_turn_keeps_the_next_batch_from_beginning()
+    {
+        await using var stage = new Stage();
+        var apps = await StartAsync(stage, workers: 1, App("web", replicas: 2));
+        (await stage.ApplyAsync(3, "maintenance: {maxUnavailable: 2}")).ShouldSucceed();
+        await apps.LogOutAsync();
+
+        var stopped = (await stage.RunAsync(Upgrade)).ShouldExitWith(3);
+
+        var changes = await stage.ChangesAsync(stopped.Run);
+        changes.ShouldContain("api: Cordoning node 'demo-worker-2'");
+        changes.ShouldNotContain("api: Cordoning node 'demo-worker-3'");
+        await apps.CreateAsync(Login);
+        await stage.SucceedAsync($"runs retry {stopped.Run}");
+    }
+
     private static async Task<PrivateApps> StartAsync(Stage stage, int workers, params string[] manifests)
     {
         await stage.BootstrapAsync(workers: workers);
