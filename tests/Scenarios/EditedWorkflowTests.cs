@@ -61,16 +61,16 @@ public sealed class EditedWorkflowTests
     }
 
     [Fact]
-    public async Task A_run_whose_goal_could_not_be_checked_says_so()
+    public async Task A_run_whose_goal_could_not_be_checked_is_no_success()
     {
         await using var stage = new Stage();
         await stage.BootstrapAsync();
         await RemoveAsync(stage, "os-maintenance", "Next");
         await stage.HangAsync("demo-worker-1");
 
-        var ended = (await stage.RunAsync("maintenance", "demo", "--now")).ShouldSucceed();
+        var ended = (await stage.RunAsync("maintenance", "demo", "--now")).ShouldExitWith(15);
 
-        ended.Summary["warnings"].ShouldContain("The goal of this run could not be checked");
+        ended.Summary["next"].ShouldContain("its goal could not be checked");
     }
 
     [Fact]

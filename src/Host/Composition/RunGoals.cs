@@ -44,9 +44,10 @@ internal sealed class RunGoals(IServiceProvider services, ApplyParts parts) : IW
             return null;
 
         var conditions = await new LiveGoalCheck(scope, plan).CheckAsync(goal);
+        var missed = conditions.FirstOrDefault(condition => condition.IsFalse)?.Cause;
         if (conditions.FirstOrDefault(condition => condition.IsUnknown) is { } unread)
-            warn($"The goal of this run could not be checked. {unread.Cause} `masterplan status {plan.Name}` looks again.");
-        if (conditions.FirstOrDefault(condition => condition.IsFalse) is not { Cause: var missed })
+            missed ??= $"its goal could not be checked. {unread.Cause?.TrimEnd('.')}";
+        if (missed is null)
             return null;
 
         var tree = await RunDetail.ReadTreeAsync(scope.Get<IRunHistory>(), instance.Id, scope.CancellationToken);

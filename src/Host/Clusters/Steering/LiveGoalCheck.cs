@@ -22,14 +22,29 @@ namespace Masterplan.Host.Clusters.Steering;
 internal sealed class LiveGoalCheck(OperationScope scope, ClusterPlan plan)
 {
     private const int MachinesAtOnce = 64;
+    private const int MostReadings = 3;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
     private static readonly Condition Goal = new("goal", "goal");
 
     private readonly ClusterScope _cluster = new(
         scope.Get<IServiceProvider>(), scope.Run, plan, scope.CancellationToken);
 
+    /// <summary>One lost answer must not fail a run, so an unknown result is read again.</summary>
     public async Task<IReadOnlyList<Condition>> CheckAsync(LiveGoal goal)
+    {
+        for (var reading = 1; ; reading++)
+        {
+            var conditions = await ReadAsync(goal);
+            if (reading == MostReadings || !conditions.Any(condition => condition.IsUnknown))
+                return conditions;
+
+            await Task.Delay(_cluster.Tempo.ToReal(Pause), _cluster.Clock, scope.CancellationToken);
+        }
+    }
+
+    private async Task<IReadOnlyList<Condition>> ReadAsync(LiveGoal goal)
     {
         var token = scope.CancellationToken;
         try
