@@ -11,7 +11,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Activities.Etcd.Backups;
 
-public sealed class Bucket : IDisposable
+public sealed partial class Bucket : IDisposable
 {
     private readonly BucketAddress _address;
     private readonly BucketKey _key;
@@ -57,13 +57,21 @@ public sealed class Bucket : IDisposable
         return new(address, key);
     }
 
-    public async Task<IReadOnlyList<string>> ListAsync(string prefix, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<string>> ListAsync(string prefix, CancellationToken cancellationToken) =>
+        await ListAsync(prefix, delimiter: null, cancellationToken);
+
+    private async Task<List<string>> ListAsync(string prefix, string? delimiter, CancellationToken cancellationToken)
     {
         if (Simulated is not null)
             return Simulated.List(prefix);
 
         var names = new List<string>();
-        var request = new ListObjectsV2Request { BucketName = _address.Name, Prefix = _address.Folder + prefix };
+        var request = new ListObjectsV2Request
+        {
+            BucketName = _address.Name,
+            Prefix = _address.Folder + prefix,
+            Delimiter = delimiter,
+        };
         do
         {
             var page = await AskAsync(token => _client.ListObjectsV2Async(request, token), cancellationToken);
@@ -71,7 +79,7 @@ public sealed class Bucket : IDisposable
                 throw NotS3();
 
             var objects = page.S3Objects ?? [];
-            names.AddRange(objects.Select(found => found.Key[_address.Folder.Length..]));
+            names.AddRange(objects.Select(found => found.Key).Concat(page.CommonPrefixes ?? []).Select(NameOf));
             request.ContinuationToken = page.NextContinuationToken;
         }
         while (request.ContinuationToken is { Length: > 0 });
@@ -84,10 +92,7 @@ public sealed class Bucket : IDisposable
         if (Simulated is not null)
             return Simulated.Read(name);
 
-        using var response = await _client.GetObjectAsync(_address.Name, KeyOf(name), token);
-        using var content = new MemoryStream();
-        await response.ResponseStream.CopyToAsync(content, token);
-        return content.ToArray();
+        return await DownloadAsync(new() { BucketName = _address.Name, Key = KeyOf(name) }, int.MaxValue, token);
     }, cancellationToken);
 
     public async Task WriteAsync(string name, byte[] content, CancellationToken cancellationToken)
@@ -111,8 +116,8 @@ public sealed class Bucket : IDisposable
         var key = KeyOf(name);
         if (Simulated is null)
             await AskAsync(token => _client.DeleteObjectAsync(_address.Name, key, token), cancellationToken);
-        else
-            Simulated.Delete(name);
+        else if (!Simulated.TryDelete(name, version: null))
+            throw new BucketException($"Bucket '{_address}' refused to delete '{name}'.", isTransient: false);
     }
 
     public void Dispose()
@@ -128,7 +133,20 @@ public sealed class Bucket : IDisposable
     private string KeyOf(string name) =>
         EmptyInputs.LacksName(name) ? throw EmptyInputs.Refusal($"{_address.Name}/{_address.Folder}{name}") : _address.Folder + name;
 
+    private string NameOf(string key) => key[_address.Folder.Length..];
+
     public override string ToString() => _address.ToString();
+
+    private async Task<byte[]> DownloadAsync(GetObjectRequest request, int largest, CancellationToken token)
+    {
+        using var response = await _client.GetObjectAsync(request, token);
+        if (response.ContentLength > largest)
+            return [];
+
+        using var content = new MemoryStream((int)Math.Max(0, response.ContentLength));
+        await response.ResponseStream.CopyToAsync(content, token);
+        return content.ToArray();
+    }
 
     /// <summary>The limit includes the SDK's retries and the content, which is a megabyte at most.</summary>
     private async Task<T> AskAsync<T>(Func<CancellationToken, Task<T>> ask, CancellationToken cancellationToken)

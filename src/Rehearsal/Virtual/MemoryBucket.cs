@@ -7,38 +7,54 @@ namespace Masterplan.Rehearsal.Virtual;
 /// As a bucket with object lock does, it demands the checksum of each upload.</summary>
 public sealed class MemoryBucket
 {
+    private const int PageLength = 1000;
+
+    /// <summary>Oldest first, so a version's id is its index. Null is a delete marker.</summary>
+    private readonly SortedDictionary<string, List<byte[]?>> _versions = new(StringComparer.Ordinal);
+
+    /// <summary>The versions are locked, so no request destroys one.</summary>
+    public bool KeepsVersions { get; set; }
+
+    public BucketRights Denied { get; set; }
+
     /// <summary>By BUCKET/NAME.</summary>
     public SortedDictionary<string, byte[]> Objects { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Raised with an object's BUCKET/NAME after it was stored.</summary>
     public event Action<string>? Written;
 
-    public async Task HandleAsync(HttpContext context)
+    public Task HandleAsync(HttpContext context)
     {
-        var path = context.Request.Path.Value!.Trim('/');
-        if (HttpMethods.IsPut(context.Request.Method))
+        var (request, path) = (context.Request, context.Request.Path.Value!.Trim('/'));
+        if (IsDenied(request))
+            return RefuseAsync(context, StatusCodes.Status403Forbidden, "AccessDenied");
+        if (HttpMethods.IsPut(request.Method))
+            return PutAsync(context, path);
+        if (request.Query.ContainsKey("versions"))
+            return AnswerAsync(context, ListVersions(path, request.Query));
+        if (!path.Contains('/', StringComparison.Ordinal))
+            return AnswerAsync(context, List(path, request.Query));
+        if (!HttpMethods.IsDelete(request.Method))
+            return GetAsync(context, path);
+
+        Store(path, content: null);
+        context.Response.StatusCode = StatusCodes.Status204NoContent;
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Null deletes the object.</summary>
+    public void Store(string path, byte[]? content)
+    {
+        if (KeepsVersions)
         {
-            await PutAsync(context, path);
+            _versions.TryAdd(path, Objects.TryGetValue(path, out var first) ? [first] : []);
+            _versions[path].Add(content);
         }
-        else if (HttpMethods.IsDelete(context.Request.Method))
-        {
+
+        if (content is null)
             Objects.Remove(path);
-            context.Response.StatusCode = StatusCodes.Status204NoContent;
-        }
-        else if (!path.Contains('/', StringComparison.Ordinal))
-        {
-            await AnswerAsync(context, List(path, context.Request.Query["prefix"].ToString()));
-        }
-        else if (Objects.TryGetValue(path, out var content))
-        {
-            (context.Response.ContentLength, context.Response.Headers.ETag) = (content.Length, TagOf(content));
-            await context.Response.Body.WriteAsync(content);
-        }
         else
-        {
-            context.Response.StatusCode = StatusCodes.Status404NotFound;
-            await AnswerAsync(context, new("Error", new XElement("Code", "NoSuchKey")));
-        }
+            Objects[path] = content;
     }
 
     [SuppressMessage("Security", "CA5351", Justification = "S3 defines the tag as MD5, and its client compares it.")]
@@ -65,15 +81,85 @@ public sealed class MemoryBucket
             return;
         }
 
-        Objects[path] = content.ToArray();
+        Store(path, content.ToArray());
         context.Response.Headers.ETag = TagOf(Objects[path]);
         Written?.Invoke(path);
     }
 
-    private XElement List(string bucket, string prefix)
+    private static Task RefuseAsync(HttpContext context, int status, string code)
     {
-        var found = Objects.Keys.Where(path => path.StartsWith($"{bucket}/{prefix}", StringComparison.Ordinal))
-            .Select(path => new XElement("Contents", new XElement("Key", path[(bucket.Length + 1)..])));
-        return new("ListBucketResult", new XElement("Name", bucket), new XElement("IsTruncated", false), found);
+        context.Response.StatusCode = status;
+        return AnswerAsync(context, new("Error", new XElement("Code", code)));
     }
+
+    /// <summary>With a delimiter, a folder takes the place of its objects.</summary>
+    private static IEnumerable<string> Keys(IEnumerable<string> paths, string bucket, IQueryCollection query)
+    {
+        var prefix = $"{bucket}/{query["prefix"]}";
+        var keys =
+            from path in paths
+            where path.StartsWith(prefix, StringComparison.Ordinal)
+            let slash = query.ContainsKey("delimiter") ? path.IndexOf('/', prefix.Length) : -1
+            select path[(bucket.Length + 1)..(slash < 0 ? path.Length : slash + 1)];
+        return keys.Distinct();
+    }
+
+    private static XElement Entry(string kind, string key, XElement? version = null) => key.EndsWith('/')
+        ? new("CommonPrefixes", new XElement("Prefix", key))
+        : new(kind, new XElement("Key", key), version);
+
+    /// <summary>A marker is the number of entries before its page.</summary>
+    private static List<XElement> Page(IEnumerable<XElement> entries, string? marker, string nextMarker)
+    {
+        var start = int.TryParse(marker, out var number) ? number : 0;
+        var rest = entries.Skip(start).Take(PageLength + 1).ToList();
+        return rest.Count > PageLength
+            ? [new("IsTruncated", true), new(nextMarker, start + PageLength), .. rest[..PageLength]]
+            : [new("IsTruncated", false), .. rest];
+    }
+
+    private bool IsDenied(HttpRequest request) => HttpMethods.IsDelete(request.Method)
+        ? Denied.HasFlag(BucketRights.Delete) || request.Query.ContainsKey("versionId")
+        : Denied.HasFlag(BucketRights.ListVersions) && request.Query.ContainsKey("versions");
+
+    private List<byte[]?> VersionsOf(string path) =>
+        _versions.GetValueOrDefault(path) ?? [Objects.GetValueOrDefault(path)];
+
+    private Task GetAsync(HttpContext context, string path)
+    {
+        var content = int.TryParse(context.Request.Query["versionId"], out var version)
+            ? VersionsOf(path).ElementAtOrDefault(version)
+            : Objects.GetValueOrDefault(path);
+        if (content is null)
+            return RefuseAsync(context, StatusCodes.Status404NotFound, "NoSuchKey");
+
+        (context.Response.ContentLength, context.Response.Headers.ETag) = (content.Length, TagOf(content));
+        return context.Response.Body.WriteAsync(content).AsTask();
+    }
+
+    private XElement List(string bucket, IQueryCollection query)
+    {
+        var entries = Keys(Objects.Keys, bucket, query).Select(key => Entry("Contents", key));
+        var page = Page(entries, query["continuation-token"], "NextContinuationToken");
+        return new("ListBucketResult", new XElement("Name", bucket), page);
+    }
+
+    private XElement ListVersions(string bucket, IQueryCollection query)
+    {
+        var entries =
+            from key in Keys(_versions.Keys.Concat(Objects.Keys), bucket, query)
+            from version in VersionsOf($"{bucket}/{key}").Index().Reverse()
+            let kind = version.Item is null ? "DeleteMarker" : "Version"
+            select Entry(kind, key, new("VersionId", version.Index));
+        var page = Page(entries, query["key-marker"], "NextKeyMarker");
+        return new("ListVersionsResult", new XElement("Name", bucket), page);
+    }
+}
+
+[Flags]
+public enum BucketRights
+{
+    None = 0,
+    Delete = 1,
+    ListVersions = 2,
 }
