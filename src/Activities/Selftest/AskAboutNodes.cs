@@ -28,6 +28,7 @@ public sealed class AskAboutNodes : SelftestStep
     private protected override async Task<Progress> TestAsync(SelftestScope test)
     {
         var scope = await test.OfClusterAsync();
+        var bucket = new BucketTrials(scope, test.Record.Bucket);
         (OpenQuestion Question, Func<Task<Answer>> Ask)[] trials =
         [
             (OpenQuestion.Boot, () => BootAsync(scope)),
@@ -35,7 +36,9 @@ public sealed class AskAboutNodes : SelftestStep
             (OpenQuestion.OwnAddress, () => OwnAddressAsync(scope)),
             (OpenQuestion.Memory, () => MemoryAsync(scope)),
             (OpenQuestion.Extension, () => ExtensionAsync(scope)),
-            (OpenQuestion.Bucket, () => BucketAsync(scope, test.Record.Bucket)),
+            (OpenQuestion.Bucket, bucket.UploadAsync),
+            (OpenQuestion.BucketVersions, bucket.ReadOldVersionAsync),
+            (OpenQuestion.BucketLock, bucket.DestroyOldVersionAsync),
             (OpenQuestion.SameVersion, () => SameVersionAsync(scope, test.Record.KeepsCluster)),
         ];
         foreach (var (question, ask) in trials.Where(trial => !test.HasAsked(trial.Question)))
@@ -111,35 +114,6 @@ public sealed class AskAboutNodes : SelftestStep
         var url = $"{Updates}/{spec.OperatingSystem.Version}/oem-exoscale.gz";
         var file = await scope.Service<IArtifactSource>().FindAsync(url, scope.CancellationToken);
         return Answer.Settled(file is null ? $"No. '{url}' was not found." : "Yes.");
-    }
-
-    private static async Task<Answer> BucketAsync(ClusterScope scope, string named)
-    {
-        if (BucketAddress.Parse(named) is not { } address)
-            return Answer.Open("No bucket was named with --bucket.");
-
-        var (name, content, token) = ($"{scope.Cluster}/trial", "A trial.\n"u8.ToArray(), scope.CancellationToken);
-        using var bucket = Bucket.Open(address, scope.Service<IServiceProvider>());
-        try
-        {
-            await bucket.WriteAsync(name, content, token);
-        }
-        catch (BucketException refusal) when (!refusal.IsTransient)
-        {
-            return Answer.Settled($"No. {refusal.Message}");
-        }
-
-        try
-        {
-            var stored = await bucket.ReadAsync(name, token);
-            return stored.SequenceEqual(content)
-                ? Answer.Settled("Yes. An object was written and read.")
-                : Answer.Settled("No. It returned another content.");
-        }
-        finally
-        {
-            await bucket.DeleteAsync(name, token);
-        }
     }
 
     /// <summary>The worker is deleted next, so its waiting update does no harm.</summary>

@@ -30,6 +30,12 @@ internal sealed record OpenQuestion(string Id, string Text)
 
     public static OpenQuestion Bucket { get; } = new("bucket", "Does the bucket accept Masterplan's uploads?");
 
+    public static OpenQuestion BucketVersions { get; } =
+        new("bucket-versions", "Can an overwritten and deleted object be read from its old version?");
+
+    public static OpenQuestion BucketLock { get; } =
+        new("bucket-lock", "Are old versions safe from the bucket's key?");
+
     public static OpenQuestion ManySnapshots { get; } =
         new("many-snapshots", "May 16 snapshots be ordered at once?");
 
@@ -45,7 +51,7 @@ internal sealed record OpenQuestion(string Id, string Text)
     public static IReadOnlyList<OpenQuestion> All { get; } =
     [
         Patches, Quotas, Boot, ApiAddress, OwnAddress, VolumeKey, Memory, Extension, SameVersion, Bucket,
-        ManySnapshots, SnapshotFields, UsedSnapshot, VolumeFirst,
+        BucketVersions, BucketLock, ManySnapshots, SnapshotFields, UsedSnapshot, VolumeFirst,
     ];
 }
 

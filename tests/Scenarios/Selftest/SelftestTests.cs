@@ -22,7 +22,7 @@ public sealed class SelftestTests
     {
         await using var stage = new Stage();
         var file = stage.Write("");
-        using var first = stage.Start("selftest", "--report", file, "--bucket", "backups");
+        using var first = stage.Start("selftest", "--report", file, "--bucket", "locked-backups");
         var cluster = (await first.NextAsync())!["cluster"];
         await first.NextAsync(line => line["stage"] == Stages.WorkerAdd);
         await first.KillAsync();
@@ -33,6 +33,8 @@ public sealed class SelftestTests
         var report = Read(file);
         StatusesOf(report).ShouldBe(Stages.All.Select(name => $"{name} passed"));
         report["questions"]!.AsArray().Where(one => !(bool)one!["isSettled"]!).ShouldBeEmpty();
+        AnswerOf(report, "bucket-versions").ShouldStartWith("Yes");
+        AnswerOf(report, "bucket-lock").ShouldStartWith("Yes");
         AnswerOf(report, "volume-first").ShouldContain("Volume has snapshots");
         $"{report["unexpectedAnswers"]}".ShouldContain("Volume has snapshots");
         File.ReadAllText(file).ShouldNotContain(stage.Rehearsal.ApiSecret);
