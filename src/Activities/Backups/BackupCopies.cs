@@ -1,12 +1,13 @@
 using Masterplan.Activities.Backups;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 using Microsoft.AspNetCore.DataProtection;
 
 namespace Masterplan.Activities.Etcd.Backups;
 
-// Each part is encrypted for its own name. The manifest is written last and removed first, so a backup with a manifest is complete.
+// The manifest is written last and removed first, so a backup with a manifest is complete.
 public sealed class BackupCopies(
     IDbContextFactory<ClusterDatabase> databases,
     ISecretStore secrets,
@@ -14,68 +15,92 @@ public sealed class BackupCopies(
     IDataProtector protector,
     TimeProvider clock)
 {
-    private const string Manifest = "manifest";
-
     public async Task<IReadOnlyList<string>> UpdateAsync(
         Bucket bucket, string cluster, int keep, CancellationToken cancellationToken)
     {
-        var there = await ListAsync(bucket, cluster, cancellationToken);
-        var local = await backups.ListAsync(cluster, cancellationToken);
-        var here = local.ToDictionary(backup => backup.Id);
-
-        var all = NewestFirst(here.Keys.Union(Whole(there)), clock.GetUtcNow());
-        var byMark = all.ToLookup(id => backups.IsKept(cluster, id));
-        var kept = byMark[false].Take(keep).Concat(byMark[true]).ToList();
-        var copied = here.Keys.Intersect(kept).Except(Whole(there)).ToList();
-
-        // The manifest of the latest backup is written again, with the records of now.
-        var latest = kept.Where(id => here.GetValueOrDefault(id) is { IsBeforeRestore: false }).Take(1);
-        foreach (var id in copied.Union(latest))
-        {
-            if (!await IsNewerAsync(bucket, there[id], cancellationToken))
-                await CopyAsync(bucket, cluster, id, [.. there[id]], cancellationToken);
-        }
-
-        foreach (var names in there.Where(backup => !kept.Contains(backup.Key)))
-        {
-            if (await IsNewerAsync(bucket, names, cancellationToken))
-                continue;
-
-            foreach (var name in names.OrderByDescending(IsManifest))
-                await bucket.DeleteAsync(name, cancellationToken);
-        }
-
+        var copied = await AddAsync(Encrypted(bucket), cluster, cancellationToken);
+        await TryPruneAsync(Encrypted(bucket), cluster, new() { Keep = keep }, cancellationToken);
         return copied;
     }
 
-    /// <summary>Writes the records of now into the newest complete copy.</summary>
-    internal async Task UpdateRecordsAsync(Bucket bucket, string cluster, CancellationToken cancellationToken)
+    internal EncryptedBucket Encrypted(Bucket bucket) => new(bucket, protector);
+
+    /// <summary>Uploads the objects that the bucket lacks, and returns their backups.</summary>
+    internal async Task<List<string>> AddAsync(EncryptedBucket bucket, string cluster, CancellationToken token)
     {
-        var there = await ListAsync(bucket, cluster, cancellationToken);
-        var local = await backups.ListAsync(cluster, cancellationToken);
-        var regular = local.Where(backup => !backup.IsBeforeRestore).Select(backup => backup.Id);
-        var latest = NewestFirst(regular.Intersect(Whole(there)), clock.GetUtcNow()).FirstOrDefault();
-        if (latest is not null && !await IsNewerAsync(bucket, there[latest], cancellationToken))
-            await CopyAsync(bucket, cluster, latest, [.. there[latest]], cancellationToken);
+        var survey = await SurveyAsync(bucket, cluster, token);
+        var proven = await backups.ProvenAsync(cluster, token);
+        var copied = new List<string>();
+        foreach (var backup in await backups.ListAsync(cluster, token))
+        {
+            if (await CopyAsync(bucket, survey, backup, token))
+                copied.Add(backup.Id);
+            if (backup.Id == proven)
+                await MarkProvenAsync(bucket, backup, token);
+        }
+
+        await UpdateRecordsAsync(bucket.Plain, cluster, token);
+        return copied;
+    }
+
+    /// <summary>False if the bucket refuses deletions.</summary>
+    internal async Task<bool> TryPruneAsync(
+        EncryptedBucket bucket, string cluster, BackupSpec spec, CancellationToken token)
+    {
+        var survey = await SurveyAsync(bucket, cluster, token);
+        var retention = await backups.RetentionAsync(cluster, spec, token);
+
+        // A backup displaces no copy until it has one itself.
+        var copied = new List<EtcdBackup>();
+        foreach (var backup in retention.Local)
+        {
+            if (await survey.HasAsync(backup.Id, CopySurvey.Manifest))
+                copied.Add(backup);
+        }
+
+        return await new CopyPruning(survey, retention with { Local = copied }).TryAsync();
+    }
+
+    internal async Task<CopySurvey> SurveyAsync(EncryptedBucket bucket, string cluster, CancellationToken token)
+    {
+        await using var database = await databases.CreateDbContextAsync(token);
+        var row = await database.Clusters.AsNoTracking().FirstOrDefaultAsync(row => row.Name == cluster, token)
+            ?? throw new ConfigurationException($"Cluster '{cluster}'", "", "It is not known.");
+        return await new CopySurvey(bucket, row, token).ReadAsync();
+    }
+
+    /// <summary>A host that takes over has no reports of drills.</summary>
+    internal static async Task MarkProvenAsync(EncryptedBucket bucket, EtcdBackup backup, CancellationToken token)
+    {
+        var name = CopySurvey.NameOf(backup.Cluster, backup.Id, CopySurvey.Proof);
+        if (await bucket.Plain.FindAsync(name, version: null, token) is null)
+            await bucket.WriteAsync(name, Encoding.ASCII.GetBytes(backup.Id), token);
+    }
+
+    /// <summary>Writes the records of now into the newest complete copy.</summary>
+    internal async Task UpdateRecordsAsync(Bucket bucket, string cluster, CancellationToken token)
+    {
+        var survey = await SurveyAsync(Encrypted(bucket), cluster, token);
+        var local = await backups.ListAsync(cluster, token);
+        var latest = local.FirstOrDefault(backup => !backup.IsBeforeRestore && survey.Ids.Contains(backup.Id));
+        if (latest is not null && await survey.StateAsync(latest.Id) == CopyState.Whole)
+            await WriteManifestAsync(Encrypted(bucket), latest, PartsOf(latest), token);
     }
 
     /// <summary>Also restores the cluster's records if the cluster is unknown here.</summary>
-    public async Task<(string Id, bool IsNew)> FetchAsync(
-        Bucket bucket, string cluster, string id, CancellationToken cancellationToken)
+    public Task<(string Id, bool IsNew)> FetchAsync(
+        Bucket bucket, string cluster, string id, CancellationToken cancellationToken) =>
+        FetchAsync(Encrypted(bucket), cluster, id, cancellationToken);
+
+    internal async Task<(string Id, bool IsNew)> FetchAsync(
+        EncryptedBucket bucket, string cluster, string id, CancellationToken cancellationToken)
     {
-        var (backup, parts, records) = await FindAsync(bucket, cluster, id, cancellationToken);
-
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
-        var isNew = !await database.Clusters.AnyAsync(row => row.Name == cluster, cancellationToken);
-        var hasBackup = await database.Backups
-            .AnyAsync(row => row.Cluster == cluster && row.Id == backup.Id, cancellationToken);
-        if (!hasBackup)
-        {
-            foreach (var name in parts)
-                secrets.Write(name, await ReadAsync(bucket, name, cancellationToken));
-            database.Backups.Add(backup);
-        }
+        var search = new CopySearch(bucket, cluster, clock.GetUtcNow(), cancellationToken);
+        var (backup, _, records) =
+            await search.FindAsync(id, manifest => DownloadAsync(bucket, database, manifest, cancellationToken));
 
+        var isNew = !await database.Clusters.AnyAsync(row => row.Name == cluster, cancellationToken);
         if (isNew)
             (await NewestRecordsAsync(bucket, records, cancellationToken)).Add(database, secrets);
 
@@ -83,16 +108,21 @@ public sealed class BackupCopies(
         return (backup.Id, isNew);
     }
 
+    internal Task<BackupManifest> FindAsync(
+        EncryptedBucket bucket, string cluster, string id, CancellationToken token) =>
+        new CopySearch(bucket, cluster, clock.GetUtcNow(), token).FindAsync(id, _ => Task.CompletedTask);
+
     /// <summary>Whether the bucket has a complete copy. Throws if its manifest cannot be read.</summary>
     internal async Task<bool> HasAsync(Bucket bucket, EtcdBackup backup, CancellationToken cancellationToken)
     {
         var folder = EtcdBackups.FolderOf(backup.Cluster, backup.Id);
         var names = await bucket.ListAsync($"{folder}/", cancellationToken);
-        if (names.FirstOrDefault(IsManifest) is not { } name)
+        var name = CopySurvey.NameOf(backup.Cluster, backup.Id, CopySurvey.Manifest);
+        if (!names.Contains(name))
             return false;
 
         var subject = $"Backup '{backup.Id}' in bucket '{bucket}'";
-        var content = await ReadAsync(bucket, name, cancellationToken);
+        var content = await Encrypted(bucket).ReadAsync(name, cancellationToken);
         var manifest = BackupManifest.Read(content, subject);
         if (manifest.Parts.Except(names).FirstOrDefault() is { } missing)
             throw new SecretException($"{subject} is damaged: '{missing}' is missing.");
@@ -104,7 +134,7 @@ public sealed class BackupCopies(
         Bucket bucket, EtcdBackup backup, EtcdCluster etcd, int part, CancellationToken token)
     {
         var name = EtcdBackups.NameOf(backup.Cluster, backup.Id, etcd, part);
-        return EtcdBackups.Unpack(name, await ReadAsync(bucket, name, token));
+        return EtcdBackups.Unpack(name, await Encrypted(bucket).ReadAsync(name, token));
     }
 
     /// <summary>Ids begin with their time. One from the future was dated by a wrong clock and may be of any age.</summary>
@@ -116,48 +146,80 @@ public sealed class BackupCopies(
             .ThenByDescending(id => id, StringComparer.Ordinal);
     }
 
-    private static bool IsManifest(string name) => name.EndsWith($"/{Manifest}", StringComparison.Ordinal);
+    private static EtcdException Removed(EtcdBackup backup) => new(
+        $"Backup '{backup.Id}' of cluster '{backup.Cluster}' was removed while it was copied",
+        isTransient: true);
 
-    private static IEnumerable<string> Whole(ILookup<string, string> there) =>
-        there.Where(backup => backup.Any(IsManifest)).Select(backup => backup.Key);
+    private IReadOnlyList<string> PartsOf(EtcdBackup backup) =>
+        secrets.List(EtcdBackups.FolderOf(backup.Cluster, backup.Id) + "/");
 
-    private static async Task<ILookup<string, string>> ListAsync(
-        Bucket bucket, string cluster, CancellationToken cancellationToken)
+    /// <summary>Overwrites nothing. Returns whether it has completed the copy.</summary>
+    private async Task<bool> CopyAsync(
+        EncryptedBucket bucket, CopySurvey survey, EtcdBackup backup, CancellationToken token)
     {
-        var folder = EtcdBackups.FolderOf(cluster, "");
-        var names = await bucket.ListAsync(folder, cancellationToken);
-        return names.ToLookup(name => name[folder.Length..].Split('/')[0], StringComparer.Ordinal);
+        var there = await survey.NamesAsync(backup.Id);
+        var hasManifest = there.Contains(CopySurvey.NameOf(backup.Cluster, backup.Id, CopySurvey.Manifest));
+        var parts = PartsOf(backup);
+        var missing = parts.Except(there).ToList();
+        if ((hasManifest && missing.Count == 0) || !await survey.DecryptsAsync(backup.Id))
+            return false;
+
+        foreach (var name in missing)
+            await bucket.WriteAsync(name, secrets.Read(name) ?? throw Removed(backup), token);
+
+        if (!hasManifest)
+            await WriteManifestAsync(bucket, backup, parts, token);
+
+        return true;
     }
 
-    private async Task CopyAsync(
-        Bucket bucket, string cluster, string id, HashSet<string> there, CancellationToken cancellationToken)
+    private async Task WriteManifestAsync(
+        EncryptedBucket bucket, EtcdBackup backup, IReadOnlyList<string> parts, CancellationToken token)
     {
-        await using var database = await databases.CreateDbContextAsync(cancellationToken);
+        var (cluster, id) = (backup.Cluster, backup.Id);
+        await using var database = await databases.CreateDbContextAsync(token);
         var row = await database.Backups.AsNoTracking()
-            .FirstOrDefaultAsync(row => row.Cluster == cluster && row.Id == id, cancellationToken);
+            .FirstOrDefaultAsync(row => row.Cluster == cluster && row.Id == id, token);
+        if (row is null || parts.Count == 0)
+            throw Removed(backup);
 
-        var folder = EtcdBackups.FolderOf(cluster, id) + "/";
-        var parts = secrets.List(folder);
-        foreach (var name in parts.Where(name => !there.Contains(name)))
-            await WriteAsync(bucket, name, secrets.Read(name) ?? [], cancellationToken);
+        var records = await ClusterRecords.ReadAsync(database, secrets, cluster, token);
+        var manifest = JsonSerializer.SerializeToUtf8Bytes(new BackupManifest(row, parts, records));
+        await bucket.WriteAsync(CopySurvey.NameOf(cluster, id, CopySurvey.Manifest), manifest, token);
+    }
 
-        if (row is null || parts.Count == 0 || secrets.List(folder).Count < parts.Count)
+    /// <summary>Writes the parts. The caller saves the row.</summary>
+    private async Task DownloadAsync(
+        EncryptedBucket bucket, ClusterDatabase database, BackupManifest manifest, CancellationToken token)
+    {
+        var (cluster, id) = (manifest.Backup.Cluster, manifest.Backup.Id);
+        var known = await database.Backups.FirstOrDefaultAsync(row => row.Cluster == cluster && row.Id == id, token);
+        if (known?.Snapshots is not null)
+            return;
+
+        try
         {
-            throw new EtcdException(
-                $"Backup '{id}' of cluster '{cluster}' was removed while it was copied",
-                isTransient: true);
+            foreach (var name in manifest.Parts)
+                secrets.Write(name, await bucket.ReadAsync(name, token));
+        }
+        catch (SecretException)
+        {
+            secrets.DeleteAll(EtcdBackups.FolderOf(cluster, id));
+            throw;
         }
 
-        var records = await ClusterRecords.ReadAsync(database, secrets, cluster, cancellationToken);
-        var manifest = JsonSerializer.SerializeToUtf8Bytes(new BackupManifest(row, parts, records));
-        await WriteAsync(bucket, folder + Manifest, manifest, cancellationToken);
+        // The database may be a copy from the middle of this backup.
+        if (known is null)
+            database.Backups.Add(manifest.Backup);
+        else
+            known.Snapshots = manifest.Backup.Snapshots;
     }
 
     /// <summary>
     /// The records of an older backup may have keys and nodes that the cluster has given up since.
     /// </summary>
     private async Task<ClusterRecords> NewestRecordsAsync(
-        Bucket bucket, ClusterRecords named, CancellationToken token)
+        EncryptedBucket bucket, ClusterRecords named, CancellationToken token)
     {
         try
         {
@@ -169,66 +231,6 @@ public sealed class BackupCopies(
         {
             // That is why an older backup was named.
             return named;
-        }
-    }
-
-    private async Task<BackupManifest> FindAsync(
-        Bucket bucket, string cluster, string id, CancellationToken cancellationToken)
-    {
-        var there = await ListAsync(bucket, cluster, cancellationToken);
-        var whole = NewestFirst(Whole(there), clock.GetUtcNow()).ToList();
-        foreach (var one in whole.Where(one => id is EtcdBackups.Latest || id == one))
-        {
-            var name = $"{EtcdBackups.FolderOf(cluster, one)}/{Manifest}";
-            var content = await ReadAsync(bucket, name, cancellationToken);
-            var manifest = BackupManifest.Read(content, $"Backup '{one}' in bucket '{bucket}'");
-            if (id == one || !manifest.Backup.IsBeforeRestore)
-                return manifest;
-        }
-
-        var available = whole.Count == 0 ? "none of this cluster" : string.Join(", ", whole);
-        throw new ConfigurationException(
-            $"The backup of cluster '{cluster}'",
-            "backup",
-            $"Bucket '{bucket}' does not have it. It has {available}.");
-    }
-
-    /// <summary>A copy that a newer release wrote is neither replaced nor deleted.</summary>
-    private async Task<bool> IsNewerAsync(
-        Bucket bucket, IEnumerable<string> names, CancellationToken cancellationToken)
-    {
-        try
-        {
-            if (names.FirstOrDefault(IsManifest) is not { } manifest)
-                return false;
-
-            var content = await ReadAsync(bucket, manifest, cancellationToken);
-            return BackupManifest.FormatOf(content) > BackupManifest.NewestFormat;
-        }
-        catch (SecretException)
-        {
-            // It is damaged, or of an earlier cluster with this name and another key ring.
-            return false;
-        }
-    }
-
-    private Task WriteAsync(Bucket bucket, string name, byte[] content, CancellationToken cancellationToken) =>
-        bucket.WriteAsync(name, protector.CreateProtector(name).Protect(content), cancellationToken);
-
-    private async Task<byte[]> ReadAsync(Bucket bucket, string name, CancellationToken cancellationToken)
-    {
-        var content = await bucket.ReadAsync(name, cancellationToken);
-        try
-        {
-            return protector.CreateProtector(name).Unprotect(content);
-        }
-        catch (CryptographicException exception)
-        {
-            throw new SecretException(
-                $"'{name}' in bucket '{bucket}' could not be decrypted: {exception.Message} "
-                + "It is damaged, or this machine's key ring (MASTERPLAN_KEYS) is not the one that it was encrypted with. "
-                + "Restore the key ring.",
-                exception);
         }
     }
 }

@@ -12,7 +12,7 @@ namespace Masterplan.Activities.Etcd.Backups;
 [Activity("Masterplan", "etcd",
     "Takes a snapshot of both etcd clusters and stores it away from the nodes. "
     + "Then takes snapshots of the volumes that the spec chooses. "
-    + "Deletes the oldest backups beyond the number that the spec keeps.",
+    + "Deletes the backups that the spec does not keep, unless it is part of another operation.",
     DisplayName = "Back up etcd")]
 [FlowNode(StepVerdict.Done, IMayFail.Port)]
 public sealed class BackupEtcd : ClusterActivity, IPreviewed, IMayFail
@@ -91,20 +91,28 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed, IMayFail
     internal static async Task<string?> TakeAsync(
         ClusterScope scope, string suffix, bool isBeforeRestore, bool triesAll)
     {
-        var volumes = isBeforeRestore ? null : await VolumeBackup.BeginAsync(scope);
+        var isInterim = await IsInterimAsync(scope);
+        var volumes = isBeforeRestore || isInterim ? null : await VolumeBackup.BeginAsync(scope);
         var backups = scope.Context.GetRequiredService<EtcdBackups>();
         var cluster = await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken);
         var version = cluster!.Version;
-        var id = await backups.BeginAsync(scope.Cluster, scope.Run, version, isBeforeRestore, scope.CancellationToken);
+        var id = await backups.BeginAsync(
+            scope.Cluster, scope.Run, version, isBeforeRestore, isInterim, scope.CancellationToken);
 
         var snapshots = new List<EtcdSnapshot>();
         foreach (var etcd in EtcdCluster.All)
             snapshots.Add(await TakeAsync(scope, id, etcd, etcd.SnapshotFile + suffix, triesAll));
 
+        if (!isBeforeRestore)
+            snapshots = await CheckKeysAsync(scope, snapshots);
+
         snapshots = VolumeBackup.Attach(volumes, snapshots);
         await backups.CompleteAsync(scope.Cluster, id, snapshots, scope.CancellationToken);
-        if (!isBeforeRestore)
-            await backups.PruneAsync(scope.Cluster, scope.Plan.Spec.Backup.Keep, scope.CancellationToken);
+        if (!isBeforeRestore && await BackupLosses.MayPruneAsync(scope))
+        {
+            var expired = await backups.PruneAsync(scope.Cluster, scope.Plan.Spec.Backup, scope.CancellationToken);
+            scope.Context.JournalData["Deleted"] = string.Join(", ", expired);
+        }
 
         scope.Context.JournalData["Backup"] = id;
         scope.Context.JournalData["Snapshots"] = string.Join("; ", snapshots.Select(Describe));
@@ -114,8 +122,41 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed, IMayFail
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
         await scope.DescribeAsync(Effect);
-        if (!scope.Context.Get(BeforeRestore))
-            await VolumeBackup.PreviewAsync(scope);
+        if (scope.Context.Get(BeforeRestore))
+            return;
+
+        if (await BackupLosses.MayPruneAsync(scope))
+            await BackupLosses.ListInDatabaseAsync(scope);
+        await VolumeBackup.PreviewAsync(scope);
+    }
+
+    private static async Task<bool> IsInterimAsync(ClusterScope scope)
+    {
+        var spec = scope.Plan.Spec.Backup;
+#if ELSA
+        var workflow = scope.Context.WorkflowExecutionContext.Workflow.Identity.DefinitionId;
+#else
+        var workflow = scope.Context.WorkflowExecutionContext.DefinitionId;
+#endif
+        if (spec.EveryMinutes == 0 || workflow != WorkflowIds.ScheduledBackup)
+            return false;
+
+        // The full backup of an interrupted attempt lacks its volumes.
+        var all = await scope.Service<EtcdBackups>().ListAsync(scope.Cluster, scope.CancellationToken);
+        var earlier = all.Where(backup => backup.Run != scope.Run);
+        return BackupPace.Due(spec, earlier, scope.Clock.GetUtcNow()) != DueBackup.Full;
+    }
+
+    private static async Task<List<EtcdSnapshot>> CheckKeysAsync(ClusterScope scope, List<EtcdSnapshot> snapshots)
+    {
+        // The masters before the snapshot's own have just failed, so they are asked last.
+        var masters = (await scope.HeldAsync()).MasterAddresses(scope.Plan).Select(master => master.Key).ToList();
+        var inOrder = masters.SkipWhile(master => master != snapshots[^1].Master).Union(masters);
+        if (await BackupKeys.ConfirmAsync(scope, [.. inOrder]))
+            return snapshots.ConvertAll(snapshot => snapshot with { HasUncheckedKeys = false });
+
+        scope.Warn("No master shows its encryption keys, so this backup may lack one. The last checked backup stays.");
+        return snapshots;
     }
 
     private static string Describe(EtcdSnapshot snapshot) =>

@@ -17,6 +17,10 @@ internal sealed record BackupManifest(BackupRow Backup, IReadOnlyList<string> Pa
     /// <summary>Format 1 did not name itself.</summary>
     public static int FormatOf(byte[] content) => (int?)JsonNode.Parse(content)![nameof(Format)] ?? 1;
 
+    /// <summary>Databases store times with different precisions.</summary>
+    public bool IsOf(ClusterRow cluster) =>
+        (Records.Cluster.CreatedAt - cluster.CreatedAt).Duration() <= TimeSpan.FromMilliseconds(1);
+
     public static BackupManifest Read(byte[] content, string name)
     {
         var format = FormatOf(content);

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
@@ -5,7 +6,8 @@ using Masterplan.Activities.Steps;
 namespace Masterplan.Activities.Etcd.Backups;
 
 [Activity("Masterplan", "etcd",
-    "Copies new backups, encrypted, to the bucket that the spec names, and removes the oldest there. "
+    "Copies new backups, encrypted, to the bucket that the spec names. "
+    + "Deletes expired copies if its run deletes expired backups. "
     + "Does nothing without a bucket.",
     DisplayName = "Copy to bucket")]
 public sealed class CopyBackups : ClusterActivity, IPreviewed
@@ -20,12 +22,8 @@ public sealed class CopyBackups : ClusterActivity, IPreviewed
         try
         {
             using var bucket = Bucket.Open(address, scope.Service<IServiceProvider>());
-            var copies = scope.Context.GetRequiredService<BackupCopies>();
-            var keep = scope.Plan.Spec.Backup.Keep;
-            var copied = await copies.UpdateAsync(bucket, scope.Cluster, keep, scope.CancellationToken);
-
             scope.Context.JournalData["Bucket"] = $"{address}";
-            scope.Context.JournalData["Copied"] = string.Join(", ", copied);
+            await UpdateAsync(scope, scope.Service<BackupCopies>().Encrypted(bucket));
             await failures.ClearAsync(scope.Cluster, scope.CancellationToken);
         }
         catch (MasterplanException exception)
@@ -40,10 +38,10 @@ public sealed class CopyBackups : ClusterActivity, IPreviewed
         return Progress.Done;
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope)
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
         if (BucketAddress.Of(scope.Plan.Spec, scope.Service<IClouds>().IsRehearsal) is not { } address)
-            return Task.CompletedTask;
+            return;
 
         try
         {
@@ -55,8 +53,28 @@ public sealed class CopyBackups : ClusterActivity, IPreviewed
         }
 
         if (!scope.Preview!.Effects.Contains(BackupEtcd.Effect))
-            return Task.CompletedTask;
+            return;
 
-        return scope.DescribeAsync($"The backup is copied to bucket '{scope.Plan.Spec.Backup.Bucket}'.");
+        await scope.DescribeAsync($"The backup is copied to bucket '{scope.Plan.Spec.Backup.Bucket}'.");
+        if (await BackupLosses.MayPruneAsync(scope))
+            await BackupLosses.ListInBucketAsync(scope);
+    }
+
+    private static async Task UpdateAsync(ClusterScope scope, EncryptedBucket bucket)
+    {
+        var (copies, token) = (scope.Service<BackupCopies>(), scope.CancellationToken);
+        var copied = await copies.AddAsync(bucket, scope.Cluster, token);
+        scope.Context.JournalData["Copied"] = string.Join(", ", copied);
+
+        var local = await scope.Service<EtcdBackups>().ListAsync(scope.Cluster, token);
+        if (local.All(backup => backup.Run != scope.Run))
+            return;
+
+        var prunes = await BackupLosses.MayPruneAsync(scope);
+        if (prunes && !await copies.TryPruneAsync(bucket, scope.Cluster, scope.Plan.Spec.Backup, token))
+            scope.Context.JournalData["Expired copies"] = "They stay, because the bucket refuses deletions.";
+
+        foreach (var skipped in bucket.Skipped)
+            scope.Warn(skipped);
     }
 }

@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using Masterplan.Activities.Backups;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Etcd.Backups;
@@ -14,7 +15,7 @@ public sealed class EtcdBackups(IDbContextFactory<ClusterDatabase> databases, IS
     public const string Latest = "latest";
 
     /// <summary>An unfinished backup that is older was interrupted.</summary>
-    private static readonly TimeSpan Longest = TimeSpan.FromHours(1);
+    internal static readonly TimeSpan Longest = TimeSpan.FromHours(1);
 
     /// <summary>The largest difference between hosts' clocks. A backup from later than that has a wrong date.</summary>
     internal static readonly TimeSpan Skew = TimeSpan.FromMinutes(5);
@@ -51,12 +52,21 @@ public sealed class EtcdBackups(IDbContextFactory<ClusterDatabase> databases, IS
     }
 
     /// <summary>Removes unfinished backups of the same run, and those older than an hour.</summary>
-    public async Task<string> BeginAsync(
+    public Task<string> BeginAsync(
         string cluster,
         string run,
         string version,
         bool isBeforeRestore = false,
-        CancellationToken cancellationToken = default)
+        CancellationToken cancellationToken = default) =>
+        BeginAsync(cluster, run, version, isBeforeRestore, isInterim: false, cancellationToken);
+
+    internal async Task<string> BeginAsync(
+        string cluster,
+        string run,
+        string version,
+        bool isBeforeRestore,
+        bool isInterim,
+        CancellationToken cancellationToken)
     {
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
         var now = clock.GetUtcNow();
@@ -66,9 +76,7 @@ public sealed class EtcdBackups(IDbContextFactory<ClusterDatabase> databases, IS
             .ToListAsync(cancellationToken);
         await RemoveAsync(database, unfinished, cancellationToken);
 
-        var time = now.ToString("yyyyMMdd-HHmmss", CultureInfo.InvariantCulture);
-        var shortRun = run[..Math.Min(4, run.Length)];
-        var id = $"{time}-{shortRun}";
+        var id = BackupIds.Of(now, run, isInterim);
 
         // A recovery takes two backups, in a fast rehearsal within one second.
         if (isBeforeRestore && await database.Backups.AnyAsync(row => row.Cluster == cluster && row.Id == id, cancellationToken))
@@ -159,18 +167,35 @@ public sealed class EtcdBackups(IDbContextFactory<ClusterDatabase> databases, IS
         await database.SaveChangesAsync(cancellationToken);
     }
 
-    public async Task PruneAsync(string cluster, int keep, CancellationToken cancellationToken = default)
-    {
-        await using var database = await databases.CreateDbContextAsync(cancellationToken);
-        var latest = clock.GetUtcNow() + Skew;
-        var whole = database.Backups.Where(row => row.Cluster == cluster && row.Snapshots != null);
-        var newestFirst = await whole
-            .OrderBy(row => row.TakenAt > latest)
-            .ThenByDescending(row => row.TakenAt)
-            .ToListAsync(cancellationToken);
+    public Task PruneAsync(string cluster, int keep, CancellationToken cancellationToken = default) =>
+        PruneAsync(cluster, new BackupSpec { Keep = keep }, cancellationToken);
 
-        var surplus = newestFirst.Where(row => !IsKept(cluster, row.Id)).Skip(keep).ToList();
-        await RemoveAsync(database, surplus, cancellationToken);
+    /// <summary>Returns the ids of the deleted backups.</summary>
+    internal async Task<List<string>> PruneAsync(string cluster, BackupSpec spec, CancellationToken token)
+    {
+        var surplus = (await RetentionAsync(cluster, spec, token)).Surplus();
+        await using var database = await databases.CreateDbContextAsync(token);
+        var rows = await database.Backups
+            .Where(row => row.Cluster == cluster && surplus.Contains(row.Id))
+            .ToListAsync(token);
+        await RemoveAsync(database, rows, token);
+        return surplus;
+    }
+
+    internal async Task<BackupRetention> RetentionAsync(string cluster, BackupSpec spec, CancellationToken token) =>
+        new(spec, clock.GetUtcNow(), await ListAsync(cluster, token))
+        {
+            Proven = await ProvenAsync(cluster, token),
+            KeptBefore = MarkOf(cluster),
+        };
+
+    /// <summary>The backup in the report of the last drill that has passed.</summary>
+    internal async Task<string?> ProvenAsync(string cluster, CancellationToken token)
+    {
+        var name = $"{ClusterRegistry.DrillsOf(cluster)}reports/Proof";
+        await using var database = await databases.CreateDbContextAsync(token);
+        var report = await database.Documents.AsNoTracking().FirstOrDefaultAsync(row => row.Name == name, token);
+        return report is null ? null : (string?)JsonNode.Parse(report.Json)!["Backup"];
     }
 
     /// <summary>Backups of a cluster that starts empty must not push out those with its data. Copies carry the mark along.</summary>
@@ -181,9 +206,9 @@ public sealed class EtcdBackups(IDbContextFactory<ClusterDatabase> databases, IS
     }
 
     /// <summary>Such a backup stays until the teardown, and does not count towards the number that the spec keeps.</summary>
-    internal bool IsKept(string cluster, string id) =>
-        secrets.Read(KeptBefore(cluster)) is { } mark
-        && string.CompareOrdinal(id, Encoding.ASCII.GetString(mark)) < 0;
+    internal bool IsKept(string cluster, string id) => string.CompareOrdinal(id, MarkOf(cluster)) < 0;
+
+    private string MarkOf(string cluster) => Encoding.ASCII.GetString(secrets.Read(KeptBefore(cluster)) ?? []);
 
     private static string KeptBefore(string cluster) => $"clusters/{cluster}/backups-kept-before";
 
@@ -233,6 +258,10 @@ public sealed record EtcdBackup(
     internal IReadOnlyList<SavedVolume>? Volumes =>
         Snapshots.FirstOrDefault(snapshot => snapshot.Volumes is not null)?.Volumes;
 
+    internal bool IsInterim => BackupIds.IsInterim(Id);
+
+    internal bool HasUncheckedKeys => Snapshots.Any(snapshot => snapshot.HasUncheckedKeys);
+
     public EtcdSnapshot Of(EtcdCluster etcd) => Snapshots.Single(snapshot => snapshot.Etcd == etcd.Id);
 }
 
@@ -242,6 +271,10 @@ public sealed record EtcdSnapshot(string Etcd, string Master, long Revision, lon
     /// <summary>A copy of etcd's database file lacks the checksum that etcd appends to a snapshot.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsFileCopy { get; init; }
+
+    /// <summary>No master has confirmed that the host has the keys of this snapshot's Secrets.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasUncheckedKeys { get; init; }
 
     /// <summary>Of the claims in this snapshot. Null if the cluster's backups have no volumes.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

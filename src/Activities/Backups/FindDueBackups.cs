@@ -1,3 +1,4 @@
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 
@@ -16,11 +17,8 @@ public sealed class FindDueBackups : FindClusters
     protected override async Task<bool> IsDueAsync(
         ActivityExecutionContext context, ClusterPlan plan, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        if (plan.Spec.Backup.EveryHours == 0)
-            return false;
-
-        var last = await context.GetRequiredService<EtcdBackups>().NewestAsync(plan.Name, cancellationToken);
-        if (last?.TakenAt.AddHours(plan.Spec.Backup.EveryHours) > now)
+        var backups = await context.GetRequiredService<EtcdBackups>().ListAsync(plan.Name, cancellationToken);
+        if (BackupPace.Due(plan.Spec.Backup, backups, now) == DueBackup.None)
             return false;
 
         var nodes = await context.GetRequiredService<ClusterRegistry>().NodesAsync(plan.Name, cancellationToken);
@@ -28,7 +26,7 @@ public sealed class FindDueBackups : FindClusters
         var built = plan.Masters.Count(master => configured.Any(node => node.Name == master.Name));
 
         // A cluster that gets another master, or a replacement, has data already.
-        var hasData = last is not null || nodes.Any(node => node.EtcdJoins is not null);
+        var hasData = backups.Count > 0 || nodes.Any(node => node.EtcdJoins is not null);
         return built == plan.Masters.Count || (built > 0 && hasData);
     }
 }

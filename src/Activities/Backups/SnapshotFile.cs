@@ -46,6 +46,11 @@ internal sealed record SnapshotFile(EtcdCluster Etcd, string Master, string Path
 
         await node.DeleteAsync([Path], scope.CancellationToken);
 
-        return new(Etcd.Id, Master, Revision, Keys, size, sha256) { IsFileCopy = IsFileCopy };
+        var hasKeys = Etcd != EtcdCluster.Kubernetes || await BackupKeys.LackingAsync(scope, node) is [];
+        return new(Etcd.Id, Master, Revision, Keys, size, sha256)
+        {
+            IsFileCopy = IsFileCopy,
+            HasUncheckedKeys = !hasKeys,
+        };
     }
 }

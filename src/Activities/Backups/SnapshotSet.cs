@@ -50,7 +50,8 @@ internal sealed class SnapshotSet(ClusterScope scope, KubernetesApi api, string 
         var all = await storage.ListSnapshotsAsync(Token);
         var backups = await scope.Service<EtcdBackups>().ListAsync(scope.Cluster, Token);
 
-        var pruning = new SnapshotPruning([.. backups.Select(one => one.Id)], scope.Plan.Spec.Backup.Keep);
+        var full = backups.Where(one => !one.IsInterim).Select(one => one.Id);
+        var pruning = new SnapshotPruning([.. full], scope.Plan.Spec.Backup.Keep);
         var covered = claims.Select(claim => claim.CloudId).ToHashSet();
         var own = BackupSnapshot.Among(scope.Plan, all);
         var others = all

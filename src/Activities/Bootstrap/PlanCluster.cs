@@ -94,6 +94,7 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
         if (JsonSerializer.Serialize(preview.Stored?.Backup) != JsonSerializer.Serialize(preview.Plan.Spec.Backup))
             await VolumeBackup.DescribeCostAsync(planned);
 
+        await BackupLosses.ListOfSpecAsync(planned);
         await AnswerAsync(planned, known);
     }
 

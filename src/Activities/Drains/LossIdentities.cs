@@ -19,6 +19,8 @@ internal sealed class LossIdentities
     public bool IsScratchSince(string loss, DateTimeOffset time) =>
         _scratch.GetValueOrDefault(loss)?.ToUniversalTime() >= time.UtcDateTime;
 
+    public void Note(string loss, string identity) => _byLoss[loss] = identity;
+
     public void Note(V1Pod pod)
     {
         var workload = WorkloadId.Of(pod);

@@ -39,6 +39,9 @@ public sealed class VerifyBackup : DrillActivity, IPreviewed
             report = report with { Error = exception.Message };
         }
 
+        if (report.HasPassed)
+            await source.MarkProvenAsync();
+
         var seconds = Math.Round(scope.Clock.GetElapsedTime(began).TotalSeconds, 1);
         return report with { Backup = backup.Id, Bucket = source.Bucket?.ToString(), Seconds = seconds };
     }
@@ -86,6 +89,22 @@ internal sealed class BackupSource(ClusterScope scope, EtcdBackup backup) : IDis
     public async Task<byte[]> ReadAsync(EtcdCluster etcd, int part) => Bucket is null
         ? scope.Service<EtcdBackups>().Read(backup, etcd, part)
         : await scope.Service<BackupCopies>().ReadPartAsync(Bucket, backup, etcd, part, scope.CancellationToken);
+
+    public async Task MarkProvenAsync()
+    {
+        if (Bucket is null)
+            return;
+
+        try
+        {
+            var encrypted = scope.Service<BackupCopies>().Encrypted(Bucket);
+            await BackupCopies.MarkProvenAsync(encrypted, backup, scope.CancellationToken);
+        }
+        catch (BucketException fault)
+        {
+            scope.Warn($"The copy is not marked as proven until the next backup. {fault.Message}");
+        }
+    }
 
     public void Dispose() => Bucket?.Dispose();
 }

@@ -14,6 +14,9 @@ public sealed class DefragmentEtcd : ClusterActivity, IPreviewed, IOnlyChanges
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
+        if (await FollowsInterimBackupAsync(scope))
+            return Progress.Skipped;
+
         if ((await scope.DisruptionLock.TakeAsync(scope.Cluster, scope.Run, "defragmentation", scope.CancellationToken)).Owner != scope.Run)
             return Progress.Done;
         try
@@ -29,6 +32,14 @@ public sealed class DefragmentEtcd : ClusterActivity, IPreviewed, IOnlyChanges
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => scope.DescribeAsync(Effect);
+
+    private static async Task<bool> FollowsInterimBackupAsync(ClusterScope scope)
+    {
+        var (cluster, run, token) = (scope.Cluster, scope.Run, scope.CancellationToken);
+        await using var database = await scope.Service<IDbContextFactory<ClusterDatabase>>().CreateDbContextAsync(token);
+        var taken = database.Backups.Where(row => row.Cluster == cluster && row.Run == run);
+        return (await taken.Select(row => row.Id).ToListAsync(token)).Exists(BackupIds.IsInterim);
+    }
 
     private static async Task DefragmentAsync(ClusterScope scope, EtcdCluster cluster)
     {

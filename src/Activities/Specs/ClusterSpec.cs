@@ -129,9 +129,25 @@ public sealed record BackupSpec
     [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
     public int EveryHours { get; init; } = 24;
 
-    [Description("How many backups are kept, 1 to 100; the oldest go.")]
+    [Description("Between those full backups, etcd alone is saved this often: a multiple of 15, or 0 for never.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
+    public int EveryMinutes { get; init; }
+
+    [Description("How many of the newest backups are kept, 1 to 100. As many full backups are kept too.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
     public int Keep { get; init; } = 7;
+
+    [Description("For how many hours one backup each is kept in addition.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
+    public int KeepHourly { get; init; }
+
+    [Description("For how many days one backup each is kept in addition.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
+    public int KeepDaily { get; init; }
+
+    [Description("For how many weeks one backup each is kept in addition.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
+    public int KeepWeekly { get; init; }
 
     [Description("A bucket (S3) that gets an encrypted copy of every backup, with all that a new Masterplan needs to take over the "
         + "cluster. Empty: backups are only in Masterplan's database.")]
@@ -143,7 +159,7 @@ public sealed record BackupSpec
     [OnChange(ChangeEffect.NextUse, ChangedBy.Admin)]
     public string Endpoint { get; init; } = "";
 
-    [Description("The claims that get a snapshot with each backup. The first matching entry applies.")]
+    [Description("The claims that get a snapshot with each full backup. The first matching entry applies.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.Admin)]
     public IReadOnlyList<VolumeBackupSpec> Volumes { get; init; } = [];
 }

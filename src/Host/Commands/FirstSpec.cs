@@ -63,6 +63,10 @@ internal sealed record FirstSpec(string Name)
           apiElasticIp: false  # kubeconfigs get a context for each master
         """;
 
+    private string AboutCountry => BucketZone[..2] == Zone[..2]
+        ? "Both zones are in the same country."
+        : $"That is in another country, because {Zone} is the only zone in its own.";
+
     private string Sizes => Preset == Production ? OfProduction : OfTrial;
 
     private static string OfTrial => """
@@ -87,9 +91,14 @@ internal sealed record FirstSpec(string Name)
           ingressElasticIp: true  # one address for DNS, which outlives the workers
 
         # Create this bucket in {{BucketZone}}, so that backups survive the loss of the cluster's zone.
+        # {{AboutCountry}}
         backup:
           bucket: {{YamlText.Scalar(Bucket)}}
           endpoint: https://sos-{{BucketZone}}.exo.io
+          everyMinutes: 15  # etcd; volumes are saved once a day
+          keepHourly: 24  # besides the last 7, one backup of each hour, day and week stays
+          keepDaily: 14
+          keepWeekly: 6
           volumes: [{namespace: '*'}]  # snapshots of all claims; they stay in the cluster's zone
         """;
 

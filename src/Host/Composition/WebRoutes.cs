@@ -56,6 +56,7 @@ internal static class WebRoutes
         services.AddHostedService<TriggerWatch>();
         services.AddSignalR().AddJsonProtocol(json => json.PayloadSerializerOptions = ElsaJson.Options);
         return services.AddSingleton<ObservedInstances>().AddHostedService<InstanceBroadcast>().AddHostedService<HostGauges>()
+            .AddSingleton<FrequentBackupRuns>()
             .AddSingleton(new RetentionSettings()).AddHostedService<RunRetention>().AddHostedService<ServiceWatch>().AddMeasures();
     }
 

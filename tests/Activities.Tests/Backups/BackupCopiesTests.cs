@@ -119,6 +119,27 @@ public sealed class BackupCopiesTests(BackupCopiesTests.Server server) : IClassF
     }
 
     [Fact]
+    public async Task A_versioned_bucket_returns_a_backup_that_was_overwritten_and_deleted()
+    {
+        var versioned = await server.One.CreateBucketAsync(Token);
+        await server.One.KeepVersionsAsync(versioned, Token);
+        using var bucket = new Bucket(new(new(server.One.Address), versioned), Key);
+        await using var old = await StartAsync();
+        var taken = await TakeAsync(old);
+        await CopiesOf(old).UpdateAsync(bucket, "demo", 7, Token);
+        foreach (var name in await bucket.ListAsync("", Token))
+        {
+            await bucket.WriteAsync(name, [1], Token);
+            await bucket.DeleteAsync(name, Token);
+        }
+
+        await using var host = await TestHost.StartAsync();
+        (await CopiesOf(host).FetchAsync(bucket, "demo", EtcdBackups.Latest, Token)).ShouldBe((taken.Id, true));
+
+        host.Services.GetRequiredService<EtcdBackups>().Read(taken, EtcdCluster.Infra, 0).ShouldBe("part"u8.ToArray());
+    }
+
+    [Fact]
     public async Task Wrong_keys_and_buckets_are_named()
     {
         using var bucket = await OpenAsync();

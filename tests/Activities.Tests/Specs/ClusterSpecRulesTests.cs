@@ -65,6 +65,11 @@ public sealed class ClusterSpecRulesTests
     [InlineData("maintenance: {masters: {start: '4'}}", "maintenance.masters.start: '4' is not a time of day; write it as 04:00.")]
     [InlineData("maintenance: {maxUnavailable: 0}", "maintenance.maxUnavailable: 0 workers are not possible; use 1 to 100.")]
     [InlineData("maintenance: {workers: {minutes: 5}}", "maintenance.workers.minutes: 5 minutes are not possible; use 15 to 1440.")]
+    [InlineData("backup: {everyMinutes: 5}", "backup.everyMinutes: 5 minutes are not possible; use 0 or a multiple of 15.")]
+    [InlineData("backup: {everyMinutes: 15m, everyHours: 0}", "backup.everyMinutes: It must be 0, or shorter than backup.everyHours (0).")]
+    [InlineData("backup: {keepDaily: -1}", "backup.keepDaily: -1 backups are not possible; use 0 to 99.")]
+    [InlineData("backup: {keepDaily: 94}", "backup.keep: Up to 101 backups would be kept, and 100 are possible. "
+        + "Lower keep, keepHourly, keepDaily or keepWeekly. With everyMinutes, keep counts twice.")]
     [InlineData("backup: {everyHours: -1, keep: 3}", "backup.everyHours: -1 hours are not possible; use 0 (never by schedule) to 720.")]
     [InlineData("backup: {keep: 0}", "backup.keep: 0 backups are not possible; use 1 to 100.")]
     [InlineData("operatingSystem: {version: stable}", "operatingSystem.version: 'stable' is not a version; write it as 4757.2.4.")]

@@ -41,9 +41,16 @@ public sealed class S3Server : IAsyncDisposable
     public async Task<string> CreateBucketAsync(CancellationToken cancellationToken = default)
     {
         var name = $"backups-{Guid.NewGuid():n}";
-        using var client = new AmazonS3Client(new BasicAWSCredentials(Key, Secret), new AmazonS3Config { ServiceURL = Address, ForcePathStyle = true, AuthenticationRegion = "us-east-1" });
+        using var client = Client();
         await client.PutBucketAsync(name, cancellationToken);
         return name;
+    }
+
+    public async Task KeepVersionsAsync(string bucket, CancellationToken cancellationToken)
+    {
+        using var client = Client();
+        await client.PutBucketVersioningAsync(
+            new() { BucketName = bucket, VersioningConfig = new() { Status = VersionStatus.Enabled } }, cancellationToken);
     }
 
     public async ValueTask DisposeAsync()
@@ -52,6 +59,10 @@ public sealed class S3Server : IAsyncDisposable
             await process.DisposeAsync();
         Directory.Delete(_folder, recursive: true);
     }
+
+    private AmazonS3Client Client() => new(
+        new BasicAWSCredentials(Key, Secret),
+        new AmazonS3Config { ServiceURL = Address, ForcePathStyle = true, AuthenticationRegion = "us-east-1" });
 
     private async Task<bool> IsAnsweringAsync(CancellationToken cancellationToken)
     {

@@ -16,9 +16,20 @@ internal sealed class SourceChecks(ClusterScope scope)
 {
     private ClusterSpec Spec => scope.Plan.Spec;
 
-    public Task<DoctorLine[]> RunAsync() => Task.WhenAll(
-        TryAsync(scope, "image", ImageAsync), TryAsync(scope, "downloads", DownloadsAsync), TryAsync(scope, "bucket", BucketAsync),
-        TryAsync(scope, "version", VersionAsync));
+    public async Task<DoctorLine[]> RunAsync()
+    {
+        var lines = await Task.WhenAll(
+            TryAsync(scope, "image", ImageAsync),
+            TryAsync(scope, "downloads", DownloadsAsync),
+            TryAsync(scope, "bucket", BucketAsync),
+            TryAsync(scope, "version", VersionAsync));
+        if (BucketAddress.Of(Spec, isRehearsal: false) is not { } bucket || bucket.Region != Spec.Zone)
+            return lines;
+
+        var message = $"Bucket '{bucket.Name}' is in the cluster's zone {Spec.Zone}, so both are lost together.";
+        const string Remedy = "Create a bucket in another zone, and name it in backup.bucket and backup.endpoint.";
+        return [.. lines, Warning("bucket zone", message, Remedy)];
+    }
 
     private async Task<DoctorLine> VersionAsync(string check)
     {

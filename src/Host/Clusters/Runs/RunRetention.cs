@@ -9,7 +9,7 @@ using Masterplan.Runtime.Runs;
 namespace Masterplan.Host.Clusters.Runs;
 
 internal sealed class RunRetention(IWorkflowInstances instances, RunDetails details, ChangeLog changes, TimeProvider clock,
-    RetentionSettings settings, ILogger<RunRetention> log) : BackgroundService
+    RetentionSettings settings, FrequentBackupRuns frequent, ILogger<RunRetention> log) : BackgroundService
 {
     private const int Batch = 100;
 
@@ -21,6 +21,9 @@ internal sealed class RunRetention(IWorkflowInstances instances, RunDetails deta
     public async Task DeleteOldAsync(CancellationToken cancellationToken)
     {
         await DeleteOldAsync(isIdle: true, days: 1, cancellationToken);
+        foreach (var run in await frequent.ExpiredAsync(clock.GetUtcNow().AddDays(-1), cancellationToken))
+            await DeleteAsync(run, cancellationToken);
+
         await DeleteOldAsync(isIdle: false, settings.Days, cancellationToken);
     }
 

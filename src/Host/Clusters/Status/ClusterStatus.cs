@@ -196,6 +196,11 @@ internal sealed record BackupView(string? Last, DateTimeOffset? TakenAt, int Eve
     /// <summary>In hours. The schedule checks again within this time.</summary>
     private const double Tolerance = 2;
 
+    /// <summary>0 unless etcd is also saved between the full backups.</summary>
+    public int EveryMinutes { get; init; }
+
+    internal TimeSpan Pace => TimeSpan.FromMinutes(EveryMinutes > 0 ? EveryMinutes : EveryHours * 60);
+
     /// <summary>Null unless the last copy to the bucket failed.</summary>
     public CopyFailure? CopyFailure { get; init; }
 

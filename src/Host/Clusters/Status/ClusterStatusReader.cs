@@ -163,7 +163,8 @@ internal sealed class ClusterStatusReader(
     {
         var active = (await runs.ListAsync(cluster, cancellationToken)).Select(run => run.Id).ToHashSet();
         var all = await backups.ListAsync(cluster, cancellationToken);
-        return SavedVolume.GapsOf(all.FirstOrDefault(backup => !backup.IsBeforeRestore && !IsUnderWay(backup)));
+        var full = all.Where(backup => backup is { IsBeforeRestore: false, IsInterim: false });
+        return SavedVolume.GapsOf(full.FirstOrDefault(backup => !IsUnderWay(backup)));
 
         bool IsUnderWay(EtcdBackup backup) =>
             active.Contains(backup.Run) && backup.Volumes?.Any(volume => volume.IsUnfinished) == true;
@@ -286,13 +287,16 @@ internal sealed class ClusterStatusReader(
 
     private BackupView Describe(ClusterPlan plan, DateTimeOffset createdAt, EtcdBackup? last)
     {
-        var every = plan.Spec.Backup.EveryHours;
-        if (every == 0)
-            return new(last?.Id, last?.TakenAt, every, OverdueHours: 0);
+        var spec = plan.Spec.Backup;
+        var view = new BackupView(last?.Id, last?.TakenAt, spec.EveryHours, OverdueHours: 0)
+        {
+            EveryMinutes = spec.EveryMinutes,
+        };
+        if (spec.EveryHours == 0)
+            return view;
 
         var age = clock.GetUtcNow() - (last?.TakenAt ?? createdAt);
-        var overdue = Math.Max(0, age.TotalHours - every);
-        return new(last?.Id, last?.TakenAt, every, overdue);
+        return view with { OverdueHours = Math.Max(0, (age - view.Pace).TotalHours) };
     }
 
     private MaintenanceView Window(ClusterPlan plan, NodeRole role)

@@ -33,7 +33,7 @@ public sealed class RunRetentionTests
 
         var clock = new FakeTimeProvider(TimeProvider.System.GetUtcNow());
         using var archive = new TemporaryFolder();
-        using var retention = new RunRetention(instances, server.Services.GetRequiredService<RunDetails>(), changes, clock, new() { Days = 30, Most = 2, Archive = archive.Path }, NullLogger<RunRetention>.Instance);
+        using var retention = new RunRetention(instances, server.Services.GetRequiredService<RunDetails>(), changes, clock, new() { Days = 30, Most = 2, Archive = archive.Path }, server.Services.GetRequiredService<FrequentBackupRuns>(), NullLogger<RunRetention>.Instance);
         await retention.DeleteOldAsync(Token);
         (await instances.ListAsync(new(), Token)).Items.Select(run => run.RootInstanceId).Distinct().ShouldBe(runs.Skip(1), ignoreOrder: true);
 

@@ -1,0 +1,83 @@
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Drains;
+using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+
+namespace Masterplan.Activities.Backups;
+
+/// <summary>Which runs delete backups, and how their plans say so.</summary>
+internal static class BackupLosses
+{
+    /// <summary>An operation that takes a backup as a precaution deletes none, and so needs no consent.</summary>
+    public static async Task<bool> MayPruneAsync(ClusterScope scope) =>
+        ((await scope.FootprintAsync()).Duties & ~Duties.SaveData) == Duties.None;
+
+    public static async Task ListInDatabaseAsync(ClusterScope scope)
+    {
+        var retention = await RetentionAsync(scope);
+        foreach (var id in retention.WithNextBackup().Surplus())
+        {
+            var hasVolumes = retention.Local.Any(backup => backup.Id == id && backup.Volumes is [_, ..]);
+            var volumes = hasVolumes ? ", with the snapshots of its volumes" : "";
+            scope.Preview!.Losses.Enqueue($"Backup {id} is deleted{volumes}.");
+        }
+    }
+
+    public static async Task ListInBucketAsync(ClusterScope scope)
+    {
+        var retention = await RetentionAsync(scope);
+        var bucket = retention.Spec.Bucket;
+        foreach (var id in await ExpiredCopiesAsync(scope, retention.WithNextBackup()))
+            scope.Preview!.Losses.Enqueue($"The copy of backup {id} is deleted from bucket '{bucket}'.");
+    }
+
+    /// <summary>The schedule asks nobody, so the spec that shortens the history has the loss.</summary>
+    public static async Task ListOfSpecAsync(ClusterScope scope)
+    {
+        var (preview, spec) = (scope.Preview!, scope.Plan.Spec.Backup);
+        if (preview.Stored?.Backup is not { } stored || !KeepsFewer(spec, stored))
+            return;
+
+        var planned = (await RetentionAsync(scope)).WithNextBackup();
+        var expired = planned.Surplus().Union(await ExpiredCopiesAsync(scope, planned)).ToList();
+        var anyway = (planned with { Spec = stored }).Surplus(expired);
+        foreach (var id in expired.Except(anyway))
+        {
+            var loss = $"Backup {id} is deleted by the next backup, because the spec keeps fewer.";
+            preview.Losses.Enqueue(loss);
+
+            // A saved plan must outlast the next scheduled backup.
+            preview.Part<LossIdentities>().Note(loss, "The spec keeps fewer backups.");
+        }
+    }
+
+    private static bool KeepsFewer(BackupSpec spec, BackupSpec stored) =>
+        spec.Keep < stored.Keep
+        || spec.KeepHourly < stored.KeepHourly
+        || spec.KeepDaily < stored.KeepDaily
+        || spec.KeepWeekly < stored.KeepWeekly;
+
+    private static Task<BackupRetention> RetentionAsync(ClusterScope scope) =>
+        scope.Service<EtcdBackups>().RetentionAsync(scope.Cluster, scope.Plan.Spec.Backup, scope.CancellationToken);
+
+    private static async Task<List<string>> ExpiredCopiesAsync(ClusterScope scope, BackupRetention retention)
+    {
+        if (BucketAddress.Of(scope.Plan.Spec, scope.Service<IClouds>().IsRehearsal) is not { } address)
+            return [];
+
+        try
+        {
+            using var bucket = Bucket.Open(address, scope.Service<IServiceProvider>());
+            var copies = scope.Service<BackupCopies>();
+            var survey = await copies.SurveyAsync(copies.Encrypted(bucket), scope.Cluster, scope.CancellationToken);
+            return await new CopyPruning(survey, retention).ExpiredAsync().ToListAsync(scope.CancellationToken);
+        }
+        catch (BucketException fault)
+        {
+            scope.Warn($"The bucket may have more copies that expire. {fault.Message}");
+            return retention.Surplus();
+        }
+    }
+}
