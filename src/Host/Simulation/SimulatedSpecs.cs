@@ -54,7 +54,12 @@ internal static partial class SimulatedSpecs
                 Http = [new() { Name = "shop", Url = Internet.Shop }],
                 WatchMinutes = random.OneOf([10, 30]),
             },
-            Backup = spec.Backup with { Bucket = random.Chance(0.8) ? "backups" : "" },
+            Backup = random.NextDouble() switch
+            {
+                < 0.2 => new() { Bucket = "backups", EveryMinutes = 15, Keep = 4, KeepHourly = 3, KeepWeekly = 2 },
+                < 0.8 => new() { Bucket = "backups" },
+                _ => new(),
+            },
             // Its haproxy cannot reload.
             SettingsVersion = random.Chance(0.3) ? 6 : spec.SettingsVersion,
         };

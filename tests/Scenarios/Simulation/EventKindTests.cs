@@ -28,6 +28,17 @@ public sealed class EventKindTests
         int masters, string episodes, string situation, string spec = "") =>
         Script.Of(masters, episodes, spec).ShouldReachAsync(situation);
 
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData("keep: 1")]
+    [InlineData("keep: 1, everyMinutes: 15, keepHourly: 2")]
+    public Task Backups_survive_litter_a_wipe_and_a_lock_of_their_bucket(string history) => Script
+        .Of(
+            masters: 1,
+            "backup; drill; backup bucket-litter@before; backup; backup bucket-wiped@before; backup bucket-locked",
+            $"backup: {{bucket: backups, {history}}}")
+        .ShouldReachAsync("stray file | deleted or overwritten | may delete nothing | backup has succeeded");
+
     [Fact]
     [Trait("Length", "long")]
     public Task Readings_and_queues_survive_other_runs_failed_nodes_and_crashes() => Script

@@ -21,6 +21,8 @@ internal sealed class Internet(Scene scene)
 
     public Checks.Silences Silences { get; } = new(scene);
 
+    public Checks.Copies Copies => field ??= new(scene, _bucket);
+
     public List<NoticeLine> Inbox { get; } = [];
 
     /// <summary>The problems whose end has not been reported.</summary>
@@ -56,6 +58,7 @@ internal sealed class Internet(Scene scene)
 
     public void Open()
     {
+        _bucket.Written += Copies.NoteUpload;
         var anywhere = scene.Network.Listen("internet", AnswerAsync);
         var cloud = scene.World.Description.BaseAddress.Host;
         var block = cloud[..(cloud.LastIndexOf('.') + 1)];

@@ -31,11 +31,15 @@ internal static class Differences
 
     public static string? StaleBackup(Scene scene)
     {
-        var hours = scene.Plan.Spec.Backup.EveryHours;
+        var spec = scene.Plan.Spec.Backup;
+        var hours = spec.EveryMinutes > 0 ? spec.EveryMinutes / 60.0 : spec.EveryHours;
         var (last, place) = scene.Internet.Bucket is null
             ? (scene.World.World.Etcds.LastSnapshot, "snapshot of etcd")
             : (scene.Internet.LastCopy, "backup in the bucket");
-        if (hours > 0 && scene.Database.Snapshots.Count > scene.Plan.Spec.Backup.Keep + 1)
+
+        // One backup may be under way. The proven one, and those of an upgrade and its rollback, are additional.
+        var kept = spec.Keep + spec.KeepHourly + spec.KeepDaily + spec.KeepWeekly;
+        if (hours > 0 && scene.Database.Snapshots.Count > kept + 4)
             return "old snapshots of a volume are not deleted";
 
         var age = scene.Now - (last ?? scene.History.Start);

@@ -40,6 +40,7 @@ internal sealed class Possessions
                 _scene.Break(Promise.Foreign, $"The {foreign} of another team was changed.");
         }
 
+        _scene.Internet.Copies.Check();
         if (_scene.IsEnding)
             return;
         CheckVolumes(resources);

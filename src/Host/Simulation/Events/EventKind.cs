@@ -30,6 +30,7 @@ internal sealed record EventKind(string Name, Func<Scene, Random, Task<string?>>
         .. SteeringEvents.All,
         .. ClusterEvents.All,
         .. MachineEvents.All,
+        .. BucketEvents.All,
         .. TrafficEvents.All,
         .. OutsideEvents.All,
     ];

@@ -29,7 +29,10 @@ internal static class OperationEvents
         new("teardown", TeardownAsync) { Steps = 10, NeedsHost = true };
 
     public static EventKind Backup { get; } =
-        Typing("backup", 3, "backup NAME") with { Related = ["bucket-away", "disk-full"] };
+        Typing("backup", 3, "backup NAME") with
+        {
+            Related = ["bucket-away", "disk-full", "bucket-litter", "bucket-locked", "bucket-wiped"],
+        };
 
     public static IReadOnlyList<EventKind> All { get; } =
     [
