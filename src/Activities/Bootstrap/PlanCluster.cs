@@ -1,4 +1,5 @@
 using Masterplan.Activities.Backups;
+using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
@@ -59,6 +60,9 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
             throw await registry.UnknownAsync(name, cancellationToken);
 
         var next = Revise(context, known);
+        if (known is null && context.GetService<IClouds>() is { } clouds)
+            await UnrecordedCluster.RefuseAsync(clouds, new(next.Spec), cancellationToken);
+
         if (AsksForChange(context))
         {
             if (known?.ReadSpec().LastKnown is { } current)

@@ -15,7 +15,7 @@ public static class UnknownMachines
             .Where(instance => !instance.IsLeaving && Labels.Belongs(instance.Labels, plan.Name) && !known.Contains(instance.Id.ToString())
                 && !known.Contains(instance.Name))
             .Select(instance => $"Instance '{instance.Name}' ({instance.Id}) belongs to the cluster, but this data folder does not know "
-                + $"it. {Adopt(plan, instance.Name)}; `masterplan teardown {plan.Name}` deletes it with the cluster.")];
+                + $"it. {Adopt(plan, instance.Name)}.")];
     }
 
     private static string Adopt(ClusterPlan plan, string name)

@@ -43,7 +43,10 @@ internal sealed class ClusterObserver(ClusterScope scope)
         var reading = OverHttpAsync(parts, snapshot);
         await Task.WhenAll(asking, reading);
         var asked = await asking;
-        return await reading with { Machines = asked.Machines, Etcd = asked.Etcd, Traffic = asked.Traffic };
+        return await reading with
+        {
+            Machines = asked.Machines, Keys = asked.Keys, Etcd = asked.Etcd, Traffic = asked.Traffic,
+        };
     }
 
     /// <summary>One small request, unless the first master does not answer. Null if none does.</summary>
@@ -161,7 +164,11 @@ internal sealed class ClusterObserver(ClusterScope scope)
             return snapshot;
 
         if (parts.HasFlag(SnapshotParts.Machines))
+        {
             snapshot = snapshot with { Machines = await MachineReader.ReadAllAsync(scope, snapshot) };
+            snapshot = snapshot with { Keys = await KeyReading.ReadAllAsync(scope, snapshot) };
+        }
+
         if (parts.HasFlag(SnapshotParts.Etcd))
             snapshot = snapshot with { Etcd = await EtcdReading.ReadAllAsync(scope, snapshot) };
         if (parts.HasFlag(SnapshotParts.Traffic))

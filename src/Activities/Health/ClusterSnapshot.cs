@@ -43,6 +43,8 @@ internal sealed record ClusterSnapshot(ClusterPlan Plan, DateTimeOffset At)
 
     public ImmutableDictionary<string, Observed<MachineFacts>> Machines { get; init; } = [];
 
+    public IReadOnlyList<KeyReading> Keys { get; init; } = [];
+
     /// <summary>By the id of the etcd cluster.</summary>
     public ImmutableDictionary<string, Observed<EtcdReading>> Etcd { get; init; } = [];
 

@@ -10,20 +10,39 @@ namespace Masterplan.Activities.Nodes;
 /// <summary>Records from a backup may be older than the cluster. Applied as they are, they would destroy keys or downgrade nodes.</summary>
 internal static class OutdatedRecords
 {
-    private const int LargestFile = 1 << 20;
-
-    /// <summary>Stores encryption keys that only the master has.</summary>
+    /// <summary>Stores the encryption keys that the masters have, and the records lack.</summary>
     public static async Task AdoptKeysAsync(ClusterScope scope, INode node)
     {
-        if (scope.Plan.Node(node.Name).Role != NodeRole.Master
-            || (await node.InspectAsync([ControlPlaneFiles.Encryption], scope.CancellationToken)).Count == 0)
+        if (scope.Plan.Node(node.Name).Role != NodeRole.Master)
             return;
-        var used = ControlPlaneFiles.KeysIn(await node.ReadAsync(ControlPlaneFiles.Encryption, 0, LargestFile, scope.CancellationToken));
+
+        var used = await SharedKeys.EncryptionKeysAsync(node, scope.CancellationToken);
+        if (FindNewer(scope.Secrets.EncryptionKeys(scope.Cluster), [used]) is null)
+            return;
+
+        var others = await SharedKeys.AskOthersAsync(scope, node.Name, SharedKeys.EncryptionKeysAsync);
         var stored = scope.Secrets.EncryptionKeys(scope.Cluster);
-        if (used.All(key => stored.Any(known => known.Secret == key.Secret)))
+        if (FindNewer(stored, [used, .. others.Where(keys => keys.Count > 0)]) is not { } newer)
             return;
-        scope.Secrets.SaveEncryptionKeys(scope.Cluster, [.. used.UnionBy(stored, key => key.Secret)]);
+
+        scope.Secrets.SaveEncryptionKeys(scope.Cluster, [.. newer.UnionBy(stored, key => key.Secret)]);
         scope.Warn($"Node '{node.Name}' has a newer encryption key than the records. It is stored now.");
+    }
+
+    /// <summary>
+    /// A rotation gives a key to every master before any uses it.
+    /// So a key that only one of several masters has is damage, or was never used.
+    /// </summary>
+    internal static IReadOnlyList<EncryptionKey>? FindNewer(
+        IReadOnlyList<EncryptionKey> stored, List<IReadOnlyList<EncryptionKey>> masters)
+    {
+        return masters.Find(keys => !keys.All(key => Has(stored, key)) && keys.All(IsConfirmed));
+
+        bool IsConfirmed(EncryptionKey key) =>
+            Has(stored, key) || masters.Count == 1 || masters.Count(keys => Has(keys, key)) > 1;
+
+        static bool Has(IReadOnlyList<EncryptionKey> keys, EncryptionKey key) =>
+            keys.Any(one => one.Secret == key.Secret);
     }
 
     /// <summary>Only a run that drops the old keys again may give them back to a node.</summary>

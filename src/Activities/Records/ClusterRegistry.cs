@@ -18,8 +18,12 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
         var advice = NearestName.Find(cluster, known.Select(row => row.Name)) is { } meant
             ? $"Did you mean '{meant}'?"
             : "`masterplan status` lists those that are.";
-        return new($"Cluster '{cluster}'", "", $"No such cluster is known here. {advice}");
+        return new($"Cluster '{cluster}'", "", $"No such cluster is known here. {advice} {WayToRecords(cluster)}");
     }
+
+    internal static string WayToRecords(string cluster) =>
+        "To take it over from another host, run `masterplan import FILE` with an export, "
+        + $"or restore the key ring and run `masterplan backup {cluster} --fetch URL` with its bucket.";
 
     public async Task<ClusterPlan> PlanAsync(string cluster, CancellationToken cancellationToken = default)
     {

@@ -83,7 +83,7 @@ public sealed class BeginRotationStage : ClusterActivity, IPreviewed
 
         var desired = await scope.ConfigurationAsync(node.Name);
         var found = (await node.InspectAsync(desired.Paths, scope.CancellationToken)).ToDictionary();
-        ConfigureNode.CheckSharedKeys(scope, node.Name, desired, found);
+        await SharedKeys.RefuseWrongRecordsAsync(scope, node.Name, desired, found);
         if (isFirst || NodeChanges.Compare(desired, found) is { Certificates: [], Units: [], StaticPods: [] })
             return null;
 

@@ -73,7 +73,7 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
         string[] paths = [.. desired.Paths, SettingsInventory.Path, SettingsFiles.BaseSysctls];
         var facts = await node.InspectAsync(paths, scope.CancellationToken);
         var found = facts.ToDictionary();
-        CheckSharedKeys(scope, node.Name, desired, found);
+        await SharedKeys.RefuseWrongRecordsAsync(scope, node.Name, desired, found);
 
         if (desired.AllFiles.Any(file => HasOtherContent(file, found)))
         {
@@ -87,6 +87,9 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
             && !scope.IsAssumed(node.Name);
         foreach (var mark in await NodeBinaries.UpdateAsync(scope, node, desired))
             found[mark.Path] = mark.Fact;
+
+        if (isInService)
+            await KeyRepair.PrepareAsync(scope, node, desired, found);
 
         var changes = NodeChanges.Compare(desired, found);
         if (isInService)
@@ -147,26 +150,6 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
         await StaticPodChange.StartAsync(scope, node, [.. others]);
         return await new HaproxyChange(scope, node, desired).RestartAsync(changes);
     }
-
-    /// <summary>
-    /// Only a rotation changes shared keys. If a node has others, the secret store has the wrong ones.
-    /// </summary>
-    internal static void CheckSharedKeys(
-        ClusterScope scope, string node, NodeConfiguration desired, Dictionary<string, FileFact> found)
-    {
-        var other = desired.Files.FirstOrDefault(file => IsSharedKey(file) && HasOtherContent(file, found));
-        if (other is null || scope.Secrets.FindRotation(scope.Cluster) is { IsOpen: true })
-            return;
-
-        throw new SecretException(
-            $"Node '{node}' has another '{other.Path}' than the secret store, and nothing was replaced. "
-            + "Restore Masterplan's database from the backup that belongs to this cluster, "
-            + "then retry the step.");
-    }
-
-    private static bool IsSharedKey(NodeFile file) =>
-        file.Path.EndsWith("ca.crt", StringComparison.Ordinal)
-        || file.Path.EndsWith("/sa.key", StringComparison.Ordinal);
 
     private static bool HasOtherContent(NodeFile file, Dictionary<string, FileFact> found) =>
         found.TryGetValue(file.Path, out var fact) && fact.Sha256 != file.Fact.Sha256;

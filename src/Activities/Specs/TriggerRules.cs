@@ -12,9 +12,9 @@ internal static partial class TriggerRules
     /// <summary>The first parts of the keys in docs/reference/findings.md that can be seen to fail.</summary>
     public static IReadOnlyList<string> Findings { get; } =
     [
-        "add-on", "api", "api-service", "authorities", "check", "clock", "cni", "disk", "etcd", "machine",
-        "node", "pod", "pressure", "quorum", "reboot", "ssh", "surplus", "sysctl", "traffic", "unbuilt",
-        "unit", "unreplaced", "version", "webhook",
+        "add-on", "api", "api-service", "authorities", "check", "clock", "cni", "disk", "etcd", "keys",
+        "machine", "node", "pod", "pressure", "quorum", "reboot", "ssh", "surplus", "sysctl", "traffic",
+        "unbuilt", "unit", "unreplaced", "version", "webhook",
     ];
 
     public static IEnumerable<ConfigurationFault> Faults(IReadOnlyList<TriggerSpec> triggers)

@@ -14,6 +14,15 @@ internal sealed class DataPlace(ServiceProvider services, DatabaseCopy database,
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
 
+    /// <summary>A refused command leaves these rows in a new database. An import replaces them.</summary>
+    private static readonly Dictionary<string, string> Unused = new(StringComparer.OrdinalIgnoreCase)
+    {
+        ["Audit"] = "TRUE",
+        ["Triggers"] = "TRUE",
+        ["Definitions"] = "Version = 1 AND 'shipped/' || DefinitionId IN (SELECT Name FROM Documents)",
+        ["Documents"] = "Name LIKE 'shipped/%'",
+    };
+
     public string Name => database.Name;
 
     public int Schema => database.Schema;
@@ -60,13 +69,13 @@ internal sealed class DataPlace(ServiceProvider services, DatabaseCopy database,
             (schema, content) = (Format0Rows.Schema, new Format0Rows(protector).ConvertAsync(content, cancellationToken));
         if (schema < Schema)
             content = database.MigrateAsync(schema, content, cancellationToken);
-        var (rows, held) = await database.FillAsync(content, cancellationToken);
+        var (rows, held) = await database.FillAsync(content, Unused, cancellationToken);
         return held.Count == 0 ? rows : throw Full(held);
     }
 
     public async Task RefuseFullAsync(CancellationToken cancellationToken)
     {
-        if (await HeldAsync(cancellationToken) is { Count: > 0 } held)
+        if (await database.HeldAsync(Unused, cancellationToken) is { Count: > 0 } held)
             throw Full(held);
     }
 

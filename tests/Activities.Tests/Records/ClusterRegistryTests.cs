@@ -24,7 +24,7 @@ public sealed class ClusterRegistryTests
     public async Task An_unknown_cluster_is_refused_by_name()
     {
         await using var host = await TestHost.StartAsync();
-        (await Should.ThrowAsync<ConfigurationException>(host.Registry.PlanAsync("nope", Token))).Message.ShouldBe("Cluster 'nope': No such cluster is known here. `masterplan status` lists those that are.");
+        (await Should.ThrowAsync<ConfigurationException>(host.Registry.PlanAsync("nope", Token))).Message.ShouldStartWith("Cluster 'nope': No such cluster is known here. `masterplan status` lists those that are. To take it over");
     }
 
     [Fact]

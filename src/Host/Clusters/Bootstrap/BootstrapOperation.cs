@@ -89,6 +89,9 @@ internal sealed class BootstrapOperation : Operation
         var spec = SpecRevision.Revise(known, scope.Cluster, request).Spec;
         var plan = new ClusterPlan(spec) { CreatedAt = known?.CreatedAt };
         IgnitionConfig.CheckSize(plan);
+        if (known is null)
+            await UnrecordedCluster.RefuseAsync(scope.Get<IClouds>(), plan, scope.CancellationToken);
+
         EmulationFlags.Check(spec, known, scope.Get<UpgradeClaims>());
         var current = known?.ReadSpec().LastKnown;
         scope.Get<HealthRequests>().Check(spec, current);

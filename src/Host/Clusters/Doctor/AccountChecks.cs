@@ -33,7 +33,7 @@ internal sealed class AccountChecks(ClusterScope scope)
             OfPlan("types", "The account may use all instance types of the spec."),
             OfPlan("quota", "It has room for the instances, elastic IPs, templates and API keys."),
             OfPlan("spec", "Its networks and add-ons fit this account."));
-        return [.. first, .. rest];
+        return [.. first, .. rest, .. await UnrecordedAsync()];
 
         Task<DoctorLine> OfPlan(string check, string good) => TryAsync(scope, check, async _ =>
         {
@@ -41,6 +41,19 @@ internal sealed class AccountChecks(ClusterScope scope)
             var remedy = check == "quota" ? "Ask Exoscale's support for a higher quota." : "Change the spec.";
             return found.Count == 0 ? Ok(check, good) : Failed(check, string.Join(' ', found), remedy);
         });
+    }
+
+    /// <summary>The other checks report a cloud that does not answer.</summary>
+    private async Task<IReadOnlyList<DoctorLine>> UnrecordedAsync()
+    {
+        if (scope.Plan.CreatedAt is not null)
+            return [];
+
+        var line = await TryAsync(scope, "records", async check =>
+            await UnrecordedCluster.DescribeAsync(scope.Service<IClouds>(), scope.Plan, Token) is { } found
+                ? Failed(check, $"The cluster exists. {found}", UnrecordedCluster.AdviceFor(scope.Plan))
+                : Ok(check, ""));
+        return line.Status == Failure ? [line] : [];
     }
 
     private static string CheckOf(ConfigurationFault fault) => fault.Path switch

@@ -16,6 +16,7 @@ using Masterplan.Host.Clusters.Certificates;
 using Masterplan.Host.Clusters.Claims;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Clusters.Triggers;
 using Masterplan.Host.Clusters.Upgrades;
 using Masterplan.Host.Setup;
 
@@ -69,7 +70,8 @@ internal sealed class ClusterStatusReader(
         var conditions = Conditions.Of(snapshot).Select(condition => BlockedRemedies.Clear(condition, work));
         status = status with { Conditions = [.. conditions, .. CareConditions.Of(status)] };
         var halfway = await unfinished.FindAsync(status, plan, cancellationToken);
-        return status with { Conditions = [.. status.Conditions, .. halfway] };
+        var missing = await MissingWorkflows.FindAsync(services, plan.Spec, cancellationToken);
+        return status with { Conditions = [.. status.Conditions, .. halfway, .. missing] };
     }
 
     private async Task<ClusterStatus> DescribeAsync(ClusterPlan plan, ClusterLook look, CancellationToken cancellationToken)

@@ -38,12 +38,22 @@ public sealed class DatabaseCopy : IAsyncDisposable
     }
 
     /// <summary>Returns texts such as "3 rows in Instances". Empty if there are no rows.</summary>
-    public async Task<IReadOnlyList<string>> HeldAsync(CancellationToken cancellationToken)
+    public Task<IReadOnlyList<string>> HeldAsync(CancellationToken cancellationToken) =>
+        HeldAsync(new Dictionary<string, string>(), cancellationToken);
+
+    /// <summary>Does not count the replaceable rows, which have a condition in SQL for each table.</summary>
+    public async Task<IReadOnlyList<string>> HeldAsync(
+        IReadOnlyDictionary<string, string> replaceable, CancellationToken cancellationToken)
     {
         var held = new List<string>();
-        foreach (var table in _tables)
-            if (await ExecuteAsync($"SELECT count(*) FROM {table.GetTableName()}", cancellationToken) is long count and > 0)
-                held.Add($"{count} rows in {table.GetTableName()}");
+        foreach (var table in _tables.Select(one => one.GetTableName()!))
+        {
+            var condition = replaceable.GetValueOrDefault(table, "FALSE");
+            var query = $"SELECT count(*) FROM {table} WHERE NOT ({condition})";
+            if (await ExecuteAsync(query, cancellationToken) is long count and > 0)
+                held.Add($"{count} rows in {table}");
+        }
+
         return held;
     }
 
@@ -64,15 +74,20 @@ public sealed class DatabaseCopy : IAsyncDisposable
 
     /// <summary>Copies everything or nothing. If the tables are not empty, this returns their content and changes nothing.</summary>
     public async Task<(long Rows, IReadOnlyList<string> Held)> FillAsync(
-        IAsyncEnumerable<TableRows> content, CancellationToken cancellationToken)
+        IAsyncEnumerable<TableRows> content,
+        IReadOnlyDictionary<string, string> replaceable,
+        CancellationToken cancellationToken)
     {
         await using var transaction = await _connection.BeginTransactionAsync(
             IsPostgres ? IsolationLevel.ReadCommitted : IsolationLevel.Serializable, cancellationToken);
         if (IsPostgres)
             foreach (var table in _tables)
                 await ExecuteAsync($"LOCK TABLE {table.GetTableName()} IN EXCLUSIVE MODE", cancellationToken);
-        if (await HeldAsync(cancellationToken) is { Count: > 0 } held)
+        if (await HeldAsync(replaceable, cancellationToken) is { Count: > 0 } held)
             return (0, held);
+
+        foreach (var table in replaceable.Keys)
+            await ExecuteAsync($"DELETE FROM {table}", cancellationToken);
         var count = await WriteAsync(content, cancellationToken);
         await transaction.CommitAsync(cancellationToken);
         return (count, []);

@@ -1,0 +1,56 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+using Masterplan.Exoscale;
+
+namespace Masterplan.Activities.Cloud;
+
+/// <summary>
+/// A cluster that runs, although this host has no records of it. New keys would lock out its nodes.
+/// </summary>
+internal static class UnrecordedCluster
+{
+    /// <summary>For a plan whose cluster is unknown here.</summary>
+    public static async Task RefuseAsync(IClouds clouds, ClusterPlan plan, CancellationToken token)
+    {
+        if (await DescribeAsync(clouds, plan, token) is { } found)
+            throw new ConfigurationException($"Cluster '{plan.Name}'", "", $"{found} {AdviceFor(plan)}");
+    }
+
+    public static string AdviceFor(ClusterPlan plan) =>
+        $"{ClusterRegistry.WayToRecords(plan.Name)} A second cluster needs another name.";
+
+    /// <summary>Null if no instance has the cluster's label.</summary>
+    public static async Task<string?> DescribeAsync(IClouds clouds, ClusterPlan plan, CancellationToken token)
+    {
+        foreach (var zone in await ZonesAsync(clouds, plan, token))
+        {
+            try
+            {
+                var instances = await clouds.Zone(zone).Instances.ListAsync(null, token);
+                if (instances.Any(one => !one.IsLeaving && Labels.Belongs(one.Labels, plan.Name)))
+                    return $"It has instances in zone {zone}, but this host lacks its records and keys.";
+            }
+            catch (ExoscaleException) when (zone != plan.Spec.Zone)
+            {
+                // A key may be limited to one zone.
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Security groups belong to the whole account, so they reveal a cluster in any zone.</summary>
+    private static async Task<List<string>> ZonesAsync(
+        IClouds clouds, ClusterPlan plan, CancellationToken token)
+    {
+        var zones = await clouds.Zone(new ClusterSpec().Zone).Zones.ListAsync(token);
+        var (own, all) = (plan.Spec.Zone, zones.Select(zone => zone.Name).ToList());
+        if (!all.Contains(own))
+            return [];
+
+        var groups = await clouds.Zone(own).SecurityGroups.ListAsync(token);
+        var hasGroup = groups.Any(group => plan.Groups.Any(planned => planned.Name == group.Name));
+        return hasGroup ? [own, .. all.Except([own])] : [own];
+    }
+}

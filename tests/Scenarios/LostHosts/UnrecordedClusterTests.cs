@@ -1,0 +1,39 @@
+using Masterplan.Rehearsals.Harness;
+using Masterplan.Scenarios.WorstDay;
+
+namespace Masterplan.Scenarios.LostHosts;
+
+public sealed class UnrecordedClusterTests
+{
+    [Fact]
+    public async Task Every_command_of_a_host_without_records_names_the_way_to_them_and_leaves_it_open()
+    {
+        await using var stage = new Stage();
+        stage.Environment["MASTERPLAN_EXPORT_PASSPHRASE"] = "a-long-passphrase";
+        await stage.BootstrapAsync();
+        var (spec, export) = (stage.Spec(), stage.Write(""));
+        var elsewhere = stage.Spec(more: "zone: de-fra-1");
+        var triggered = stage.Spec(more: "triggers: [{name: dump, workflow: lost, cron: '0 3 * * *'}]");
+        await stage.SucceedAsync($"export {export} --force");
+        Array.ForEach(Directory.GetFiles(stage.Data, "masterplan.db*"), File.Delete);
+        var before = (await stage.MutationsAsync()).Count;
+        string[] commands =
+        [
+            $"apply demo --spec {spec}", $"plan demo --spec {triggered}", $"bootstrap demo --spec {elsewhere}",
+            "bootstrap demo", "status demo", "doctor demo", "teardown demo", "kubeconfig demo",
+        ];
+
+        foreach (var command in commands)
+        {
+            var refusal = await stage.RefuseAsync(command);
+            refusal.ShouldMatch("(?s)import.FILE.*--fetch", command);
+            refusal.ShouldNotContain("delete");
+        }
+
+        var doctor = await stage.RunAsync("doctor", "demo", "--spec", spec);
+        doctor.Output.ShouldContain("lacks its records");
+        (await stage.MutationsAsync()).Count.ShouldBe(before);
+        await stage.SucceedAsync($"import {export}");
+        await stage.ShouldHaveNothingToDoAsync();
+    }
+}
