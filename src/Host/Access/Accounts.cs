@@ -192,7 +192,7 @@ internal sealed class Accounts(AccessStore store, ISecretStore secrets, TimeProv
         }
     }
 
-    private static string SecretOf(ApiKey key) => $"api-keys/{key.Hash}";
+    public static string SecretOf(ApiKey key) => $"api-keys/{key.Hash}";
 
     /// <summary>An earlier release would ignore the limit, so it must not recognize the key.</summary>
     private static string KeyHash(string key, string? workflow) =>

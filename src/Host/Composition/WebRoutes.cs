@@ -1,3 +1,4 @@
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Composition;
 using Masterplan.Host.Access;
 using Masterplan.Host.Api;
@@ -13,6 +14,7 @@ using Masterplan.Host.Elsa.Requests;
 using Masterplan.Host.Elsa.Runs;
 using Masterplan.Host.Pages;
 using Masterplan.Host.Setup;
+using Masterplan.Host.Takeovers;
 using Masterplan.Runtime.Authoring;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.FileProviders;
@@ -27,6 +29,7 @@ internal static class WebRoutes
         services.AddRouting().AddAccess(setup.IsServing ? IdentityProvider.FromEnvironment() : null);
         services.AddSingleton<DefinitionModel>().AddSingleton<Starter>().AddSingleton<FirstExecution>().AddSingleton<WorkflowAccess>();
         services.AddSingleton<StableForm>().AddSingleton<SyncMarks>().AddSingleton<WorkflowSync>();
+        services.AddSingleton<SavedWorkflows>().AddSingleton<IHostRecords, HostRecords>();
         services.AddSingleton<HttpRoutes>().AddSingleton<RunAnswers>().AddSingleton<WaitingRuns>().AddSingleton<WorkflowRequests>()
             .AddSingleton<ClusterRequests>().AddSingleton<RunEventStream>().AddSingleton<FollowedRuns>().AddSingleton<WorkflowNames>();
         services.ConfigureHttpJsonOptions(json => (json.SerializerOptions.DefaultIgnoreCondition,
