@@ -211,6 +211,8 @@ internal sealed class Life
         var during = _scene.Runs.Workflows;
         if (planned.Kind.NeedsHost && !_scene.Host.IsRunning)
             return false;
+
+        _scene.Copies.TakeBefore(planned);
         if (await planned.Kind.HappenAsync(_scene, new(planned.Seed)) is not { } text)
             return false;
         Record(planned, text, during);

@@ -19,7 +19,8 @@ internal static class Pairing
     private const int Shares = Seeds / 2;
 
     /// <summary>No later event would meet the run, so these strike last.</summary>
-    private static readonly string[] Final = ["cancel", "host-killed", "restore", "rollback", "masters-lost"];
+    private static readonly string[] Final =
+        ["cancel", "host-killed", "restore", "rollback", "masters-lost", "host-lost", "older-copy", "second-copy"];
 
     private static readonly EventKind ThreeMasters =
         Before("spec-masters", scene => scene.Plan.Masters is [_]);

@@ -65,6 +65,14 @@ internal sealed class RunWatch(string cluster, TimeProvider clock)
     /// <summary>After the end of a fault, the runs get time to continue.</summary>
     public void ExpectWork() => _active.ForEach(run => run.LastWork = clock.GetUtcNow());
 
+    /// <summary>The runs are lost with their database. An older copy may bring some back.</summary>
+    public void Forget()
+    {
+        _active.Clear();
+        _seen.Clear();
+        HasUnappliedSpec = false;
+    }
+
     public async Task FollowAsync(IRunEventSubscription events)
     {
         await foreach (var happened in events.ReadAllAsync())

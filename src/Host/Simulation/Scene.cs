@@ -29,7 +29,9 @@ internal sealed class Scene : IAsyncDisposable
         Agenda = new(clock);
         Runs = new(Name, clock);
         Host = new(this);
-        Terminal = new(this);
+        Host.Lost += Runs.Forget;
+        Copies = new(this);
+        Terminal = new(this, Host);
         Internet = new(this);
         Workloads = new(this);
         Tenants = new(this);
@@ -56,6 +58,8 @@ internal sealed class Scene : IAsyncDisposable
 
     public SimulatedHost Host { get; }
 
+    public DatabaseCopies Copies { get; }
+
     public Terminal Terminal { get; }
 
     public Internet Internet { get; }
@@ -81,6 +85,9 @@ internal sealed class Scene : IAsyncDisposable
 
     /// <summary>Whether a person has asked for the teardown.</summary>
     public bool IsEnding { get; set; }
+
+    /// <summary>The records were lost or replaced, and the cluster has not come to rest since.</summary>
+    public bool IsTakingOver { get; set; }
 
     /// <summary>When the host or the cloud's API last came back.</summary>
     public DateTimeOffset LastOutage { get; set; }

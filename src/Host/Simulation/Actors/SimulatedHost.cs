@@ -9,6 +9,7 @@ using Masterplan.Host.Setup;
 using Masterplan.Rehearsal.Nodes.Client;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Runtime.Execution;
+using Microsoft.Data.Sqlite;
 using OpenTelemetry.Metrics;
 
 namespace Masterplan.Host.Simulation.Actors;
@@ -16,12 +17,15 @@ namespace Masterplan.Host.Simulation.Actors;
 /// <summary>
 /// The server of a history, as `masterplan serve` composes it. It can be killed, and its machine can be lost.
 /// </summary>
-internal sealed class SimulatedHost(Scene scene)
+internal sealed class SimulatedHost(Scene scene, string name = "host")
 {
     private static readonly string[] SettingPrefixes = ["MASTERPLAN_", "EXOSCALE_", "EXO_", "OTEL_"];
     private VirtualProcess? _process;
     private MasterplanHost? _host;
     private int _machine = 1;
+
+    /// <summary>Raised when the machine is lost, with its database and its runs.</summary>
+    public event Action? Lost;
 
     public bool IsRunning => _host is not null;
 
@@ -40,7 +44,7 @@ internal sealed class SimulatedHost(Scene scene)
         return variables;
     }
 
-    private string Data => Path.Combine(scene.Folder, $"host-{_machine}");
+    private string Data => Path.Combine(scene.Folder, $"{name}-{_machine}");
 
     public async Task StartAsync()
     {
@@ -59,8 +63,12 @@ internal sealed class SimulatedHost(Scene scene)
     public void AfterWorking(int seconds, Func<Task> act)
     {
         var pause = IsRunning ? TimeSpan.FromSeconds(1) : TimeSpan.FromHours(1);
+        var machine = _machine;
         scene.Agenda.After(pause, async () =>
         {
+            if (machine != _machine)
+                return;
+
             if (!IsRunning)
                 AfterWorking(seconds, act);
             else if (seconds > 1)
@@ -70,12 +78,29 @@ internal sealed class SimulatedHost(Scene scene)
         });
     }
 
-    /// <summary>Continues on a new machine, which has only the key ring.</summary>
-    public async Task MoveAsync()
+    /// <summary>Continues on a new machine, which has the key ring, and perhaps a copy of a database.</summary>
+    public async Task MoveAsync(string? database = null)
     {
-        await KillAsync();
+        if (IsRunning)
+            await KillAsync();
+
         _machine++;
+        Lost?.Invoke();
+        if (database is not null)
+        {
+            Directory.CreateDirectory(Data, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+            File.Copy(database, new DataFolder(Data).Database);
+        }
+
         await StartAsync();
+    }
+
+    /// <summary>As `.backup` of sqlite3 does it, while the host works.</summary>
+    public void CopyDatabase(string copy)
+    {
+        using var source = Open(new DataFolder(Data).Database);
+        using var target = Open(copy);
+        source.BackupDatabase(target);
     }
 
     /// <summary>Null before the bootstrap has stored the cluster, and after the teardown.</summary>
@@ -83,6 +108,14 @@ internal sealed class SimulatedHost(Scene scene)
     {
         var registry = Services.GetRequiredService<ClusterRegistry>();
         return await registry.FindAsync(scene.Name) is null ? null : await registry.PlanAsync(scene.Name);
+    }
+
+    private static SqliteConnection Open(string file)
+    {
+        var settings = new SqliteConnectionStringBuilder { DataSource = file, Pooling = false };
+        var connection = new SqliteConnection(settings.ToString());
+        connection.Open();
+        return connection;
     }
 
     private async Task<MasterplanHost> ServeAsync()
@@ -96,12 +129,14 @@ internal sealed class SimulatedHost(Scene scene)
             Store = StoreSettings.Embedded,
         };
         var host = await MasterplanHost.CreateAsync(setup, Replace, CancellationToken.None);
-        _ = scene.Runs.FollowAsync(host.Services.GetRequiredService<IRunEvents>().Subscribe());
+        if (this == scene.Host)
+            _ = scene.Runs.FollowAsync(host.Services.GetRequiredService<IRunEvents>().Subscribe());
+
         await host.StartAsync(CancellationToken.None);
 
         // Nobody reads the metrics, which every step would record.
         host.Services.GetRequiredService<MeterProvider>().Dispose();
-        if (isNew)
+        if (isNew && _machine == 1)
             await FurnishAsync(host.Services);
         return host;
     }
@@ -114,7 +149,7 @@ internal sealed class SimulatedHost(Scene scene)
         services.Remove(services.Single(service => service.ImplementationType == typeof(HostGauges)));
     }
 
-    /// <summary>What an admin does on a new server.</summary>
+    /// <summary>What an admin does on the first server. A later one gets all of it from the bucket.</summary>
     private async Task FurnishAsync(IServiceProvider services)
     {
         await UserWorkflows.PublishAsync(services, scene.Setup.Workflows);
@@ -123,10 +158,9 @@ internal sealed class SimulatedHost(Scene scene)
             SigningKey = Clusters.Notifications.WebNotice.NewSigningKey(),
         };
         services.GetRequiredService<NotificationChannels>().Add(channel);
-        // A new machine gets the secrets from the bucket.
-        var secrets = _machine == 1 ? SecretReferences.Of(scene.History.Spec) : [];
+        var secrets = SecretReferences.Of(scene.History.Spec);
         var ofWorkflows = UserWorkflows.SecretsOf(scene.Setup.Workflows);
-        foreach (var name in secrets.Select(secret => secret.Name).Union(_machine == 1 ? ofWorkflows : []))
+        foreach (var name in secrets.Select(secret => secret.Name).Union(ofWorkflows))
             services.GetRequiredService<ClusterSecrets>().SaveOwn(scene.Name, name, "simulated");
     }
 }

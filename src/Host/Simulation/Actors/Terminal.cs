@@ -16,7 +16,7 @@ namespace Masterplan.Host.Simulation.Actors;
 /// Where people type commands.
 /// They leave with Ctrl-C as soon as a run has started, and the server continues it.
 /// </summary>
-internal sealed class Terminal(Scene scene)
+internal sealed class Terminal(Scene scene, SimulatedHost host)
 {
     /// <summary>Raised after a command that has started or steered a run.</summary>
     public event Action<TypedCommand>? Accepted;
@@ -100,7 +100,7 @@ internal sealed class Terminal(Scene scene)
         try
         {
             var operation = Operation.All.First(one => one.Command == arguments[0]);
-            var scope = new OperationScope(scene.Host.Services, input, CancellationToken.None);
+            var scope = new OperationScope(host.Services, input, CancellationToken.None);
             var question = string.Join(' ', await operation.LossesAsync(scope));
             var backups = await scope.Get<EtcdBackups>().ListAsync(scene.Name, CancellationToken.None);
             return backups.FirstOrDefault(backup => question.Contains(backup.Id))?.TakenAt;
@@ -120,7 +120,7 @@ internal sealed class Terminal(Scene scene)
         var own = arguments.TakeWhile(argument => argument != "--").ToList();
         var exitCode = await VirtualProgram.RunAsync(
             scene.NewProcess(),
-            new(scene.Host.Variables(), output, errors),
+            new(host.Variables(), output, errors),
             () => scene.Setup.Program([.. own, "--json", .. arguments.Skip(own.Count)], leave.Token));
         var shown = string.Join(' ', arguments.Select(WithoutFolder));
         return new(arguments, $"`masterplan {shown}`", output.Run is null ? exitCode : ExitCodes.Success)

@@ -58,6 +58,7 @@ internal static class Differences
             { IsReady: false } => "is not Ready",
             _ when !scene.IsWell(node) => "lacks its API server or a member of etcd",
             { ApiServer: not null } when IsStillOpen(scene, node) => "still has the API's elastic IP",
+            _ when KeyEvents.HasWrongKey(node) => "has a wrong encryption key",
             { HasOurCordon: true } => "is still cordoned",
             _ when node.Kubelet != version => $"has the kubelet {node.Kubelet} instead of {version}",
             { ApiServer: { } server } when server != version => $"has the API server {server} instead of {version}",

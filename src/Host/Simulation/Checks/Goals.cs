@@ -31,6 +31,7 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
     public static void Watch(Scene scene)
     {
         var goals = new Dictionary<string, Goals>(StringComparer.Ordinal);
+        scene.Host.Lost += goals.Clear;
         scene.Terminal.Accepted += typed =>
         {
             if (typed is { Run: { } run, IsNewRun: true })

@@ -18,6 +18,8 @@ internal sealed class Plans
         _scene = scene;
         scene.Terminal.Accepted += Begin;
         scene.Runs.Stopped += End;
+        scene.Host.Lost += _running.Clear;
+        scene.Host.Lost += _ended.Clear;
     }
 
     public int Compared { get; private set; }

@@ -76,6 +76,9 @@ internal sealed record Promise(string Id, string Text)
     public static Promise Takeover { get; } =
         new("takeover", "A new host takes the cluster over from the bucket.");
 
+    public static Promise Records { get; } =
+        new("records", "Old records never win: the newest keys and the last good backup always exist.");
+
     public static Promise Billing { get; } = new("billing", "After the teardown, nothing is billed.");
 }
 

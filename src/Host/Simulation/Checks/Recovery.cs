@@ -48,7 +48,7 @@ internal sealed class Recovery(Scene scene, Pacer pacer, CalendarWork windows)
         }
 
         _operator.Dismiss();
-        scene.Insisted = null;
+        (scene.Insisted, scene.IsTakingOver) = (null, false);
     }
 
     /// <summary>Returns the next pause. Pauses grow while nothing changes.</summary>
@@ -110,6 +110,8 @@ internal sealed class Recovery(Scene scene, Pacer pacer, CalendarWork windows)
             faults.Add(new(Promise.Recovery, "a spec is half applied"));
         if (Differences.StaleBackup(scene) is { } stale)
             faults.Add(new(Promise.Backups, stale));
+        if (faults.Count == 0 && scene.IsTakingOver && await Takeover.FindUnfinishedAsync(scene) is { } open)
+            faults.Add(new(Promise.Takeover, open));
         return faults;
     }
 

@@ -20,6 +20,7 @@ internal sealed class Safety
     private readonly Successors _successors;
     private readonly LastReplica _lastReplica;
     private readonly Traffic _traffic;
+    private readonly BucketContent _bucket;
     private readonly Dictionary<(Guid, string), DateTimeOffset> _badSince = [];
     private IReadOnlyList<NodeState> _nodes = [];
     private TypedCommand? _removal;
@@ -37,6 +38,7 @@ internal sealed class Safety
         _successors = new(scene);
         _lastReplica = new(scene);
         _traffic = new(scene);
+        _bucket = new(scene);
         Goals.Watch(scene);
         scene.Terminal.Accepted += typed =>
         {
@@ -84,6 +86,7 @@ internal sealed class Safety
         if (_scene.Injuries.BadKubelets.Count > 0)
             CrashBadKubelets();
         _availability.CheckOutage(_nodes);
+        _bucket.Check(_nodes);
         if (_hasChanged)
             _possessions.Check(_nodes);
         _hasChanged = false;

@@ -1,3 +1,4 @@
+using Masterplan.Host.Clusters.Status;
 using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Simulation.Checks;
@@ -27,6 +28,19 @@ internal static class Takeover
             scene.Break(Promise.Takeover, "The new host has changed the cluster's machines.");
         else if (Differences.FromSpec(scene).FirstOrDefault() is { } difference)
             scene.Break(Promise.Takeover, $"After the new host's bootstrap, {difference}.");
+    }
+
+    /// <summary>A sound cluster is not enough: the host must see it so.</summary>
+    public static async Task<string?> FindUnfinishedAsync(Scene scene)
+    {
+        if (!scene.Host.IsRunning || await scene.Terminal.StatusAsync() is not { } status)
+            return "the host does not know the cluster";
+
+        var open = status.Conditions.FirstOrDefault(one => one is { IsFalse: true, Part: "records" or "workflow" });
+        if (open is not null)
+            return $"the status says: {Story.FirstSentence(open.Cause)}";
+
+        return status.Health == HealthVerdict.Healthy ? null : $"the status is {status.Health}";
     }
 
     private static async Task<bool> SucceedsAsync(Scene scene, Pacer pacer, string command)

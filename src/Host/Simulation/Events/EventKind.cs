@@ -33,6 +33,8 @@ internal sealed record EventKind(string Name, Func<Scene, Random, Task<string?>>
         .. BucketEvents.All,
         .. TrafficEvents.All,
         .. OutsideEvents.All,
+        .. HostEvents.All,
+        KeyEvents.Damaged,
     ];
 
     /// <summary>The first time prepares for the second, so it leads two episodes in a row.</summary>
