@@ -15,10 +15,11 @@ public sealed class OutdatedRecordsTests
         await using var stage = new Stage();
         await stage.BootstrapAsync(masters: 3);
         (await stage.RunAsync("backup", "demo")).ShouldSucceed();
-        await ForgetAfterwardsAsync(stage, "certificates demo --rotate-encryption-key", "upgrade demo --to v1.37.1");
+        var fetched = await ForgetAfterwardsAsync(stage, "certificates demo --rotate-encryption-key", "upgrade demo --to v1.37.1");
         var key = (await KeysAsync(stage)).ShouldHaveSingleItem();
 
-        (await stage.RunAsync(command.Split(' '))).ShouldSucceed().Summary["warnings"].ShouldContain("newer encryption key");
+        fetched.Summary["notes"].ShouldContain("newer encryption key");
+        (await stage.RunAsync(command.Split(' '))).ShouldSucceed();
 
         (await KeysAsync(stage))[0].ShouldBe(key);
         (await stage.KubectlAsync("get", "pods", "-A", "-o", "jsonpath={..image}")).ShouldSucceed().Output.ShouldNotContain("v1.36");
@@ -53,7 +54,7 @@ public sealed class OutdatedRecordsTests
         await stage.ShouldHaveNothingToDoAsync();
     }
 
-    private static async Task ForgetAfterwardsAsync(Stage stage, params string[] commands)
+    private static async Task<Ended> ForgetAfterwardsAsync(Stage stage, params string[] commands)
     {
         var old = Files().ToDictionary(file => file, File.ReadAllBytes);
         foreach (var command in commands)
@@ -61,6 +62,7 @@ public sealed class OutdatedRecordsTests
         Array.ForEach(Files(), File.Delete);
         foreach (var (file, content) in old)
             await File.WriteAllBytesAsync(file, content);
+        return (await stage.RunAsync("backup", "demo", "--fetch")).ShouldSucceed();
 
         string[] Files() => Directory.GetFiles(stage.Data, "masterplan.db*");
     }

@@ -15,6 +15,8 @@ public sealed class BackupCopies(
     IDataProtector protector,
     TimeProvider clock)
 {
+    internal RecordCopies Records { get; } = new(databases, secrets, clock);
+
     public async Task<IReadOnlyList<string>> UpdateAsync(
         Bucket bucket, string cluster, int keep, CancellationToken cancellationToken)
     {
@@ -28,6 +30,7 @@ public sealed class BackupCopies(
     /// <summary>Uploads the objects that the bucket lacks, and returns their backups.</summary>
     internal async Task<List<string>> AddAsync(EncryptedBucket bucket, string cluster, CancellationToken token)
     {
+        await Records.WriteAsync(bucket, cluster, token);
         var survey = await SurveyAsync(bucket, cluster, token);
         var proven = await backups.ProvenAsync(cluster, token);
         var copied = new List<string>();
@@ -39,7 +42,6 @@ public sealed class BackupCopies(
                 await MarkProvenAsync(bucket, backup, token);
         }
 
-        await UpdateRecordsAsync(bucket.Plain, cluster, token);
         return copied;
     }
 
@@ -77,16 +79,6 @@ public sealed class BackupCopies(
             await bucket.WriteAsync(name, Encoding.ASCII.GetBytes(backup.Id), token);
     }
 
-    /// <summary>Writes the records of now into the newest complete copy.</summary>
-    internal async Task UpdateRecordsAsync(Bucket bucket, string cluster, CancellationToken token)
-    {
-        var survey = await SurveyAsync(Encrypted(bucket), cluster, token);
-        var local = await backups.ListAsync(cluster, token);
-        var latest = local.FirstOrDefault(backup => !backup.IsBeforeRestore && survey.Ids.Contains(backup.Id));
-        if (latest is not null && await survey.StateAsync(latest.Id) == CopyState.Whole)
-            await WriteManifestAsync(Encrypted(bucket), latest, PartsOf(latest), token);
-    }
-
     /// <summary>Also restores the cluster's records if the cluster is unknown here.</summary>
     public Task<(string Id, bool IsNew)> FetchAsync(
         Bucket bucket, string cluster, string id, CancellationToken cancellationToken) =>
@@ -102,7 +94,7 @@ public sealed class BackupCopies(
 
         var isNew = !await database.Clusters.AnyAsync(row => row.Name == cluster, cancellationToken);
         if (isNew)
-            (await NewestRecordsAsync(bucket, records, cancellationToken)).Add(database, secrets);
+            await (await NewestRecordsAsync(bucket, records, cancellationToken)).ReplaceAsync(database, secrets, cancellationToken);
 
         await database.SaveChangesAsync(cancellationToken);
         return (backup.Id, isNew);
@@ -223,11 +215,11 @@ public sealed class BackupCopies(
     {
         try
         {
-            var newest = (await FindAsync(bucket, named.Cluster.Name, EtcdBackups.Latest, token)).Records;
-            var isSameCluster = newest.Cluster.CreatedAt == named.Cluster.CreatedAt;
-            return isSameCluster ? newest : named;
+            var built = named.ReadGeneration().Current.Built;
+            var newest = await Records.FindNewestAsync(bucket, named.Cluster.Name, built, token);
+            return newest is null || named.Supersedes(newest) ? named : newest;
         }
-        catch (MasterplanException fault) when (fault is NewerCopyException or SecretException or ConfigurationException)
+        catch (NewerCopyException)
         {
             // That is why an older backup was named.
             return named;

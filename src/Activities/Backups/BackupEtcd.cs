@@ -91,6 +91,7 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed, IMayFail
     internal static async Task<string?> TakeAsync(
         ClusterScope scope, string suffix, bool isBeforeRestore, bool triesAll)
     {
+        await scope.CheckRecordsAsync();
         var isInterim = await IsInterimAsync(scope);
         var volumes = isBeforeRestore || isInterim ? null : await VolumeBackup.BeginAsync(scope);
         var backups = scope.Context.GetRequiredService<EtcdBackups>();

@@ -23,6 +23,12 @@ internal sealed record BackupManifest(BackupRow Backup, IReadOnlyList<string> Pa
 
     public static BackupManifest Read(byte[] content, string name)
     {
+        DemandKnownFormat(content, name);
+        return JsonSerializer.Deserialize<BackupManifest>(content)!;
+    }
+
+    public static void DemandKnownFormat(byte[] content, string name)
+    {
         var format = FormatOf(content);
         if (format > NewestFormat)
         {
@@ -30,8 +36,6 @@ internal sealed record BackupManifest(BackupRow Backup, IReadOnlyList<string> Pa
                 $"{name} was written by a newer Masterplan: it has format {format}, and this program supports format {NewestFormat}. "
                 + "Nothing was changed. Use the newer program, or name an older backup.");
         }
-
-        return JsonSerializer.Deserialize<BackupManifest>(content)!;
     }
 }
 

@@ -2,6 +2,7 @@ using Masterplan.Activities.Backups;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
+using Masterplan.Exoscale;
 
 namespace Masterplan.Activities.Etcd.Backups;
 
@@ -26,7 +27,7 @@ public sealed class CopyBackups : ClusterActivity, IPreviewed
             await UpdateAsync(scope, scope.Service<BackupCopies>().Encrypted(bucket));
             await failures.ClearAsync(scope.Cluster, scope.CancellationToken);
         }
-        catch (MasterplanException exception)
+        catch (MasterplanException exception) when (exception is not OldRecordsException)
         {
             await failures.RecordAsync(scope.Cluster, exception.Message, scope.CancellationToken);
             if (exception is not BucketException { IsTransient: false } || !scope.Context.Get(MayFail))
@@ -63,6 +64,15 @@ public sealed class CopyBackups : ClusterActivity, IPreviewed
     private static async Task UpdateAsync(ClusterScope scope, EncryptedBucket bucket)
     {
         var (copies, token) = (scope.Service<BackupCopies>(), scope.CancellationToken);
+        try
+        {
+            await scope.SettleRecordsAsync();
+        }
+        catch (ExoscaleException)
+        {
+            // Backups must continue without the cloud. The bucket itself shows whether this host is behind.
+        }
+
         var copied = await copies.AddAsync(bucket, scope.Cluster, token);
         scope.Context.JournalData["Copied"] = string.Join(", ", copied);
 

@@ -81,6 +81,7 @@ public sealed class BeginNodeTurn : ClusterActivity, IPreviewed, ISafeguard
         if (TurnHooks.Of(scope.Plan, node).Count == 0)
             return;
 
+        await scope.CheckRecordsAsync();
         turn.TryGetWorkflowInput<string>("Version", out var target);
         var isUpgraded = NodeTurn.RulesOf(turn).ChangesVersion
             && (await scope.NodeAsync(node)).Version == $"{KubernetesVersion.Parse(target ?? "")}";

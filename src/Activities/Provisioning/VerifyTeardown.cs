@@ -39,6 +39,13 @@ public sealed class VerifyTeardown : ClusterActivity, IUnplanned
             left.AddRange(volumes.Select(volume => $"{volume} in the cloud"));
         if (left.Count > 0)
             return Progress.NotYet($"Not deleted yet: {string.Join(", ", left)}");
+        if (await GenerationMarks.ReadAsync(scope) is { Newest: not null } marks)
+        {
+            await scope.CheckRecordsAsync();
+            await marks.DeleteAsync(_ => true);
+            return Progress.NotYet("The marks of the records' generation are being deleted");
+        }
+
         foreach (var volume in volumes)
             scope.Context.AddExecutionLogEntry("Warning",
                 $"The {volume} stays in zone {scope.Plan.Spec.Zone} and costs money. "

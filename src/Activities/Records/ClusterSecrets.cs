@@ -142,6 +142,22 @@ public sealed partial class ClusterSecrets(ISecretStore store, CertificateFactor
 
     public void DeleteAll(string cluster) => store.DeleteAll($"clusters/{cluster}");
 
+    /// <summary>The names of the secrets without which a cluster cannot be opened.</summary>
+    internal static List<string> RootsOf(string cluster) =>
+    [
+        .. CommonNames.Keys.Select(AuthorityOf)
+            .Concat([Signer, ServiceAccount, Encryption, Ssh, Rotation])
+            .Select(secret => NameOf(cluster, secret)),
+    ];
+
+    internal static string EncryptionOf(string cluster) => NameOf(cluster, Encryption);
+
+    internal static bool IsUsers(string cluster, string name) =>
+        name.StartsWith(NameOf(cluster, Own), StringComparison.Ordinal);
+
+    internal static bool IsIssued(string cluster, string name) =>
+        name.StartsWith(NameOf(cluster, CertificatesOf("")), StringComparison.Ordinal);
+
     private static string NameOf(string cluster, string secret) => $"clusters/{cluster}/{secret}";
 
     private static string AuthorityOf(CertificateAuthorityName name) => $"authorities/{CommonNames[name]}";

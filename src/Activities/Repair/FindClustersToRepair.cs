@@ -59,6 +59,7 @@ public sealed class FindClustersToRepair : DurableActivity
         if (areAllReady == true && known.IsCalm())
             return new();
 
+        await scope.CheckRecordsAsync();
         var runs = await scope.ActiveRunsAsync();
         if (runs.Any(run => Explains(run, isApiSilent: areAllReady is null)))
             return Finding.Skipped(null);

@@ -31,6 +31,9 @@ public sealed class ClusterScope
 
     internal bool IsInStep => _context is not null;
 
+    /// <summary>Collects the warnings of work that has no journal.</summary>
+    internal List<string>? Warnings { get; init; }
+
     internal bool HasChanged { get; private set; }
 
     /// <summary>Null in a run.</summary>
@@ -140,16 +143,20 @@ public sealed class ClusterScope
         });
 
     /// <summary>A preview lists the changes, and returns the default value.</summary>
-    public Task<T> ChangeAsync<T>(
+    public async Task<T> ChangeAsync<T>(
         IReadOnlyCollection<Change> changes, Func<Task<T>> make, Func<T, bool>? isMade = null)
     {
         if (changes.Count > 0)
             HasChanged = true;
         if (Preview is null)
-            return Service<ChangeLog>().MakeAsync(Run, Cluster, changes, make, isMade, CancellationToken);
+        {
+            if (changes.Count > 0 && FindService<IGenerations>() is { } generations)
+                await generations.BeforeChangeAsync(this);
+            return await Service<ChangeLog>().MakeAsync(Run, Cluster, changes, make, isMade, CancellationToken);
+        }
         foreach (var change in changes)
             Preview.Changes.Enqueue(change);
-        return Task.FromResult<T>(default!);
+        return default!;
     }
 
     public async Task RecordAsync(
@@ -171,7 +178,9 @@ public sealed class ClusterScope
 
     internal void Warn(string warning)
     {
-        if (Preview is null)
+        if (Warnings is not null)
+            Warnings.Add(warning);
+        else if (Preview is null)
             Context.AddExecutionLogEntry("Warning", warning);
         else
             Preview.Warnings.Enqueue(warning);

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Claims;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 
@@ -44,6 +45,7 @@ public abstract class FindClusters : DurableActivity
 
                 // Without its secrets, each firing would leave another suspended run behind.
                 context.GetRequiredService<ClusterSecrets>().CheckReadable(cluster.Name);
+                await new ClusterScope(context, plan, cancellationToken).CheckRecordsAsync();
                 due.Add(cluster.Name);
             }
             catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, cancellationToken))

@@ -32,6 +32,7 @@ internal static class ApplyPlanEndpoint
             IsAdmin = context.User.IsAtLeast(AccessRole.Admin),
         };
         var (spec, reviewed) = ApplyRequest.Of(scope);
+        await scope.CheckRecordsAsync();
         if (body.StartsNext)
             await RefuseJoinAsync(scope);
 

@@ -49,7 +49,7 @@ internal static class ClusterEndpoints
         api.MapDelete("/clusters/{name}/registries/{host}", LogOut).Audited("Log out of a registry")
             .Does("Deletes the password for a registry or mirror. Nodes lose it with the next bootstrap.", 404);
         api.MapPost("/clusters/{name}/backups/fetch", FetchAsync).Audited("Fetch a backup")
-            .Answers<FetchedBackup>("Fetches a backup from a bucket, and the cluster with it if it is unknown here.", 400);
+            .Answers<FetchedBackup>("Fetches a backup from a bucket, and the cluster's records if this host has none or older ones.", 400);
         api.MapDryRun();
         api.MapOwnRuns();
         api.MapApplyPlan();
@@ -243,14 +243,13 @@ internal static class ClusterEndpoints
         return Results.Ok(await BackupDiff.ReadAsync(await scope.OfClusterAsync(), id));
     }
 
-    private static async Task<IResult> FetchAsync(string name, FetchRequest request, HttpContext context, BackupCopies copies)
+    private static async Task<IResult> FetchAsync(string name, FetchRequest request, HttpContext context)
     {
         context.Concerns(name);
-        var address = BucketAddress.Parse(request.Url ?? "") ?? throw new ConfigurationException("The bucket",
-            "url", $"'{request.Url}' is not a bucket's address; one is https://sos-ch-gva-2.exo.io/my-backups.");
-        using var bucket = Bucket.Open(address, context.RequestServices);
-        var (id, isNew) = await copies.FetchAsync(bucket, name, request.Backup ?? EtcdBackups.Latest, context.RequestAborted);
-        return Results.Ok(new FetchedBackup(id, isNew));
+        var scope = new OperationScope(context.RequestServices, RunInput.Of(name), context.RequestAborted);
+        if (request.Url is null or "" or RecordsFetch.OnlyCluster)
+            await scope.Get<ClusterChecks>().SameCloudAsync(name, context.RequestAborted);
+        return Results.Ok(await new RecordsFetch(scope).RunAsync(request.Url ?? "", request.Backup ?? EtcdBackups.Latest));
     }
 
     private static async Task<IResult> VolumesAsync(
@@ -329,10 +328,8 @@ internal static class ClusterEndpoints
 }
 
 internal sealed record FetchRequest(
-    [property: Description("The bucket's address.")] string? Url,
+    [property: Description("The bucket's address; the spec's if unset. 'cluster' reads only the cluster.")] string? Url,
     [property: Description("The backup's id; the latest if unset.")] string? Backup = null);
-
-internal sealed record FetchedBackup(string Backup, bool IsNew);
 
 internal record PlanRequest(
     [property: Description("The cluster's spec, as an object or as YAML in a text; the one known, or the "

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Host.Access;
 using Masterplan.Host.Clusters.Bootstrap;
@@ -38,6 +39,9 @@ internal static class DoctorEndpoint
         await guards.UsableAsync(input.Cluster, token);
 
         var scope = new ClusterScope(services, "", new(spec) { CreatedAt = known?.CreatedAt }, token);
+        if (await scope.FindLagAsync() is { } lag)
+            return [DoctorLine.Failed("records", lag.Finding, OldRecordsException.AdviceFor(name))];
+
         var sources = new SourceChecks(scope).RunAsync();
         List<DoctorLine> lines = [.. await new AccountChecks(scope).RunAsync(), .. await sources];
         if (known?.ReadSpec() is { Problem: null })

@@ -73,7 +73,9 @@ internal static class OwnRunEndpoint
         if (canned is not null)
             inputs[CannedResults.InputKey] = JsonSerializer.Serialize(canned.Results);
 
-        await new OperationScope(services, RunInput.Of(name), token).KnownAsync();
+        var cluster = new OperationScope(services, RunInput.Of(name), token);
+        await cluster.KnownAsync();
+        await cluster.CheckRecordsAsync();
         var checks = services.GetRequiredService<ClusterChecks>();
         await checks.UsableAsync(name, token);
         foreach (var other in OwnInputs.OtherClusters(workflow, name))

@@ -1,9 +1,11 @@
 using Masterplan.Activities.Backups;
 using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Steps;
 using Masterplan.Activities.Undeletion;
 using Masterplan.Host.Api;
 using Masterplan.Host.Clusters.Backups;
 using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Commands;
@@ -12,9 +14,14 @@ internal static class BackupCommand
 {
     private static readonly Option<bool> List =
         CommonOptions.Of<bool>("--list", null, "Show the backups that there are, newest first; take none.");
-    private static readonly Option<string?> Fetch = CommonOptions.Of<string?>("--fetch", "URL",
-        "Fetch a backup from a bucket, such as https://sos-ch-gva-2.exo.io/my-backups; take none. A new machine needs only the bucket's "
-            + "key and the key ring.");
+    private static readonly Option<string?> Fetch = new("--fetch")
+    {
+        Description = "Fetch a backup and the newest records from a bucket (default: the spec's); take none. "
+            + "A new machine needs the key ring, the bucket's key, and its URL, such as https://sos-ch-gva-2.exo.io/my-backups. "
+            + "Without a bucket, or with 'cluster', adopt what the cluster can prove.",
+        HelpName = "URL",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
 
     private static readonly Option<string?> Diff = new("--diff")
     {
@@ -39,8 +46,8 @@ internal static class BackupCommand
 
     private static Task<int>? TryRun(ParseResult parsed, CancellationToken cancellationToken)
     {
-        if (parsed.GetValue(Fetch) is { } url)
-            return FetchAsync(parsed, url, cancellationToken);
+        if (parsed.GetResult(Fetch) is not null)
+            return FetchAsync(parsed, parsed.GetValue(Fetch) ?? "", cancellationToken);
         if (parsed.GetResult(Diff) is not null)
             return DiffAsync(parsed, parsed.GetValue(Diff) is { Length: > 0 } id ? id : EtcdBackups.Latest, cancellationToken);
         return parsed.GetValue(List) ? ListAsync(parsed, cancellationToken) : null;
@@ -48,15 +55,50 @@ internal static class BackupCommand
 
     private static async Task<int> FetchAsync(ParseResult parsed, string url, CancellationToken cancellationToken)
     {
-        var cluster = parsed.GetValue(CommonOptions.Cluster)!;
-        await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.None, cancellationToken);
-        host.Patience = TimeSpan.FromHours(1);
-        var (id, isNew) = await host.PostAsync<FetchedBackup>(parsed.ClusterPath("/backups/fetch"),
-            new FetchRequest(url, parsed.GetValue(Backup)), cancellationToken);
-        var more = !isNew ? ""
-            : $", and so are the records and keys of cluster '{cluster}'. First make sure that no other Masterplan works on it";
-        parsed.Print(new { backup = id, isNew }, $"Backup {id} is here{more}. Next: masterplan restore {cluster} --backup {id}");
+        var fetched = await RequestAsync(parsed, url, cancellationToken);
+        if (fetched.Cancelled.Count > 0)
+            await AwaitEndsAsync(parsed, fetched.Cancelled, cancellationToken);
+
+        var result = Describe(fetched, parsed.GetValue(CommonOptions.Cluster)!);
+        parsed.Print(fetched, string.Join('\n', fetched.Notes.Select(Printable.Line).Append(result)));
         return ExitCodes.Success;
+    }
+
+    private static async Task<FetchedBackup> RequestAsync(ParseResult parsed, string url, CancellationToken token)
+    {
+        var cloud = url is "" or RecordsFetch.OnlyCluster ? CloudNeed.Always : CloudNeed.IfThere;
+        await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, cloud, token);
+        host.Patience = TimeSpan.FromHours(1);
+        var request = new FetchRequest(url, parsed.GetValue(Backup));
+        return await host.PostAsync<FetchedBackup>(parsed.ClusterPath("/backups/fetch"), request, token);
+    }
+
+    /// <summary>The host of the fetch executes nothing, not even a cancel.</summary>
+    private static async Task AwaitEndsAsync(ParseResult parsed, IReadOnlyList<string> runs, CancellationToken token)
+    {
+        await using var host = await HostClient.OpenAsync(parsed, HostRole.Works, CloudNeed.Always, token);
+        foreach (var run in runs)
+        {
+            while (!(await host.GetAsync<RunDetail>($"api/runs/{run}", token)).Run.IsOver)
+                await Task.Delay(TimeSpan.FromMilliseconds(200), Surroundings.Current.Clock, token);
+        }
+    }
+
+    private static string Describe(FetchedBackup fetched, string cluster)
+    {
+        var records = fetched switch
+        {
+            { IsNew: true } => $"The records and keys of cluster '{cluster}' are here.",
+            { IsUpdated: true } => $"The records and keys of cluster '{cluster}' are up to date now.",
+            _ => $"No newer records of cluster '{cluster}' were found.",
+        };
+        if (fetched.Backup.Length == 0)
+            return $"{records} Next: masterplan status {cluster}";
+
+        return $"""
+            {records} Next: masterplan status {cluster}
+            Backup {fetched.Backup} is here. If the cluster is lost: masterplan restore {cluster} --backup {fetched.Backup}
+            """;
     }
 
     private static async Task<int> DiffAsync(ParseResult parsed, string id, CancellationToken cancellationToken)

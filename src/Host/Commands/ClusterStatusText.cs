@@ -9,6 +9,12 @@ internal static class ClusterStatusText
 {
     public static void Write(ClusterStatus status)
     {
+        if (status.Health == HealthVerdict.Behind)
+        {
+            Console.WriteLine(status.Conditions[0].Text);
+            return;
+        }
+
         if (status.Problem is { } problem)
             Console.WriteLine($"Cluster '{status.Cluster}' is broken. {problem}");
         if (status.Nodes.Count > 0)

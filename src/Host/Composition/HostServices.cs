@@ -118,6 +118,8 @@ internal static class HostServices
         .AddSingleton<IWorkflowCancellationHandler, MoveCleanup>()
         .AddSingleton<IWorkflowCancellationHandler, HealthJobCleanup>()
         .AddSingleton<IWorkflowCancellationHandler, ApplyParts>()
+        .AddSingleton<Generations>()
+        .AddSingleton<IGenerations>(provider => provider.GetRequiredService<Generations>())
         .AddSingleton<IWorkflowCancellationHandler, BucketRecords>();
 
     private static IServiceCollection AddSelftest(this IServiceCollection services) => services

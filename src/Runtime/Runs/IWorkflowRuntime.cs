@@ -41,6 +41,10 @@ public interface IWorkflowRuntime
     /// <summary>Like <see cref="CancelAsync"/>, but skips the clean-ups that the runs owe.</summary>
     Task ForceCancelAsync(string instanceId, CancellationToken cancellationToken = default);
 
+    /// <summary>Like <see cref="ForceCancelAsync"/>, and does not wait for a safe point either.</summary>
+    Task AbandonAsync(string instanceId, CancellationToken cancellationToken = default) =>
+        ForceCancelAsync(instanceId, cancellationToken);
+
     /// <summary>Running activities finish, and no others start, also in dispatched runs.</summary>
     Task PauseAsync(string instanceId, CancellationToken cancellationToken = default);
 

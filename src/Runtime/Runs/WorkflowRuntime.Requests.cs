@@ -41,6 +41,15 @@ internal sealed partial class WorkflowRuntime
     public Task ForceCancelAsync(string instanceId, CancellationToken cancellationToken = default) =>
         CancelAsync(instanceId, isForced: true, cancellationToken);
 
+    public async Task AbandonAsync(string instanceId, CancellationToken cancellationToken = default)
+    {
+        var tree = await UnfinishedTreeAsync(instanceId, cancellationToken);
+        var skips = tree.Select(row => Item(row.Id, WorkItemKind.SkipCleanUps));
+        var cancels = tree.Select(row => Item(row.Id, WorkItemKind.Cancel, payload: DeferredCancel.AtOnce));
+        await PutAsync([.. skips, .. cancels]);
+        tree.ForEach(row => queue.Interrupt(row.Id));
+    }
+
     /// <summary>A run needs its children to reach its safe point, so those of a run with a hold continue.</summary>
     public async Task PauseAsync(string instanceId, CancellationToken cancellationToken = default)
     {

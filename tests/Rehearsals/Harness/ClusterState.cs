@@ -14,6 +14,7 @@ public static class ClusterState
         var held = (await records.Ledger.ListAsync(cluster)).Select(entry => $"{entry.Kind} {entry.Name} {entry.ResourceId}").Order(StringComparer.Ordinal).ToList();
         // Volumes belong to the cluster's users.
         var found = (await FoundAsync(stage)).Where(one => one.Kind is not (ResourceKinds.Volume or ResourceKinds.VolumeSnapshot)).ToList();
+        found.RemoveAll(one => one.Name.StartsWith($"{cluster}-records-", StringComparison.Ordinal));
         found.Select(one => $"{one.Kind} {one.Name} {one.Id}").Order(StringComparer.Ordinal).ShouldBe(held);
         found.Select(one => $"{one.Kind} {one.Name}").Order(StringComparer.Ordinal).ShouldBe([.. plan.Resources.Select(one => $"{one.Kind} {one.Name}").Order(StringComparer.Ordinal)]);
         var status = (await stage.RunAsync("status", cluster)).ShouldSucceed();

@@ -1,6 +1,7 @@
 using Masterplan.Activities.Claims;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Execution;
@@ -8,7 +9,7 @@ using Masterplan.Runtime.Execution;
 namespace Masterplan.Host.Clusters.Backups;
 
 /// <summary>
-/// Updates the cluster's records in its bucket when a run ends, so that no workflow can lack it.
+/// Settles the cluster's records in the cloud and the bucket when a run ends, so that no workflow can lack it.
 /// </summary>
 internal sealed class BucketRecords(IServiceProvider services, ClusterRegistry registry, TimeProvider clock)
     : IWorkflowCancellationHandler
@@ -35,20 +36,21 @@ internal sealed class BucketRecords(IServiceProvider services, ClusterRegistry r
             return null;
 
         var spec = (await registry.FindAsync(cluster, token))?.ReadSpec().LastKnown;
-        if (spec is null || BucketAddress.Of(spec, clouds.IsRehearsal) is not { } address)
+        if (spec is null)
             return null;
 
         using var late = new CancellationTokenSource(Patience, clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, token);
         try
         {
-            using var bucket = Bucket.Open(address, services);
-            var copies = services.GetRequiredService<BackupCopies>();
-            await copies.UpdateRecordsAsync(bucket, cluster, either.Token);
+            await new ClusterScope(services, instance.Id, new(spec), either.Token).SettleRecordsAsync();
             return null;
         }
         catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, token))
         {
+            if (exception is OldRecordsException || BucketAddress.Of(spec, clouds.IsRehearsal) is not { } address)
+                return null;
+
             var cause = late.IsCancellationRequested
                 ? $"Bucket '{address}' did not answer."
                 : exception.Message;

@@ -207,6 +207,13 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
             + "or give the Deployment a second replica. "
             + "To accept the gap, annotate the Deployment with `masterplan/extra-replica=false`.",
         [nameof(BucketException)] = Bucket,
+        [nameof(OldRecordsException)] = new(
+            $"This run cannot continue with its records. `masterplan {OldRecordsException.CommandFor(Name)}` cancels it.",
+            Remedy.Run(Remedy.Always, OldRecordsException.CommandFor(Name)),
+            Remedy.Run(Remedy.Always, Cancel))
+        {
+            EndsRun = true,
+        },
         [nameof(SecretException)] = "Restore the key ring and the database that belong to this cluster.",
         [nameof(Runtime.Activities.ChildFailedException)] = "Look at the child run that the message names.",
         [nameof(Runtime.Definitions.Expressions.ExpressionException)] = new(

@@ -30,7 +30,7 @@ internal static class ConditionAlerts
     /// <summary>Whether the status proves that an open alert, which it no longer raises, is over.</summary>
     public static bool Resolves(ClusterStatus status, string cause)
     {
-        if (status.Problem is not null)
+        if (status.Problem is not null || status.Health == HealthVerdict.Behind)
             return false;
         if (cause.StartsWith(CareOf(status), StringComparison.Ordinal))
             return true;

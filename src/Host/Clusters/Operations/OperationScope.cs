@@ -1,5 +1,6 @@
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 
@@ -51,6 +52,13 @@ internal sealed class OperationScope(IServiceProvider services, RunInput input, 
     /// <summary>Null for a cluster that is unknown or has no usable spec.</summary>
     public async Task<ClusterPlan?> FindPlanAsync() =>
         (await FindAsync())?.ReadSpec() is { Problem: null } ? await Registry.PlanAsync(Cluster, CancellationToken) : null;
+
+    /// <summary>Throws if this host's records of the cluster are behind.</summary>
+    public async Task CheckRecordsAsync()
+    {
+        if (await FindPlanAsync() is not null)
+            await (await OfClusterAsync()).CheckRecordsAsync();
+    }
 
     public async Task CheckPublishedAsync(ClusterSpec spec, string version, string subject, string path)
     {

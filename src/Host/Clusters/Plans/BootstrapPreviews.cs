@@ -39,6 +39,7 @@ internal sealed class BootstrapPreviews(
         RunInput input, bool onlyChanged, Func<ClusterPlan, Task<BootstrapPlan>> look, CancellationToken cancellationToken)
     {
         await checks.UsableAsync(input.Cluster, cancellationToken);
+        await new OperationScope(services, input, cancellationToken).CheckRecordsAsync();
 
         var cluster = input.Cluster;
         var plan = await BootstrapOperation.CheckedPlanAsync(new(services, input, cancellationToken));

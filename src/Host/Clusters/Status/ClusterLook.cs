@@ -2,6 +2,7 @@ using Masterplan.Activities.Health;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Rotation;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Undeletion;
 
 namespace Masterplan.Host.Clusters.Status;
@@ -21,6 +22,9 @@ internal sealed record ClusterLook(
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(8);
 
+    /// <summary>Nothing else is read then, because old keys and addresses would show faults that do not exist.</summary>
+    public OldRecordsException? Lag { get; private init; }
+
     private DateTimeOffset CompleteAt { get; init; }
 
     /// <summary>Keeps the expensive parts of a recent look.</summary>
@@ -34,6 +38,9 @@ internal sealed record ClusterLook(
             if (age < KeptOtherwise || !Conditions.Of(quick).Any(condition => condition.HarmsHealth))
                 return earlier with { Snapshot = quick };
         }
+
+        if (await scope.FindLagAsync() is { } lag)
+            return new(new(scope.Plan, scope.Clock.GetUtcNow()), [], []) { Lag = lag };
 
         var snapshot = await observer.TakeAsync(SnapshotParts.Live);
         var volumes = await observer.ReadApiAsync("The volumes", KeptVolume.ListAsync);

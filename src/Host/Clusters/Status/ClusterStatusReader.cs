@@ -60,6 +60,8 @@ internal sealed class ClusterStatusReader(
     {
         var plan = await registry.PlanAsync(cluster, cancellationToken);
         var status = await DescribeAsync(plan, look, cancellationToken);
+        if (look.Lag is { } lag)
+            return status with { Conditions = [HealthVerdict.ConditionOf(lag, cluster)] };
         if (UnappliedSpec.Find(claims, cluster) is { } apply && !dismissed.HasAny(cluster, apply.Run))
             status = status with { Apply = apply };
 

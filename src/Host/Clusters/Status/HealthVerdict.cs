@@ -1,4 +1,7 @@
 using Masterplan.Activities.Claims;
+using Masterplan.Activities.Health.Findings;
+using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Records;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Clusters.Runs;
 
@@ -14,11 +17,28 @@ internal static class HealthVerdict
     public const string Degraded = "degraded";
     public const string Unreachable = "unreachable";
     public const string Broken = "broken";
+    public const string Behind = "behind";
+
+    private const string RecordsKey = "records";
+
+    public static Condition ConditionOf(OldRecordsException lag, string cluster)
+    {
+        var records = new Condition(RecordsKey, RecordsKey)
+        {
+            Kind = ConditionKind.Resource,
+            IsGrave = true,
+            Alert = $"This host's records of cluster '{cluster}' are behind",
+        };
+        var fetch = Remedy.Run(Remedy.Always, OldRecordsException.CommandFor(cluster));
+        return records.Fails("This host's records are behind", lag.Finding).Advise(OldRecordsException.AdviceFor(cluster), fetch);
+    }
 
     public static string Of(ClusterStatus cluster)
     {
         if (cluster.Problem is not null)
             return Broken;
+        if (cluster.Conditions is [{ Key: RecordsKey }])
+            return Behind;
 
         var isWell = cluster.Conditions.Any(condition => condition.IsTrue)
             && !cluster.Conditions.Any(condition => condition.HarmsHealth);

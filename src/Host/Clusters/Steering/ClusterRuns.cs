@@ -55,7 +55,9 @@ internal sealed class ClusterRuns(
         if (operation.NeedsSecrets)
             await checks.SecretsAsync(input.Cluster, cancellationToken);
 
-        await CheckInputAsync(operation, new(services, input, cancellationToken));
+        var scope = new OperationScope(services, input, cancellationToken);
+        await scope.CheckRecordsAsync();
+        await CheckInputAsync(operation, scope);
         if (!isAdmin)
             await checks.GuardedAsync(input, cancellationToken);
     }

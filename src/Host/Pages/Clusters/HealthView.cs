@@ -33,7 +33,7 @@ internal static class HealthView
         {
             HealthVerdict.Healthy => Tone.Good,
             HealthVerdict.Changing => Tone.Busy,
-            HealthVerdict.Broken or HealthVerdict.Unreachable => Tone.Bad,
+            HealthVerdict.Broken or HealthVerdict.Behind or HealthVerdict.Unreachable => Tone.Bad,
             _ => Tone.Warn,
         };
         return new(tone, char.ToUpperInvariant(health[0]) + health[1..]);

@@ -1,0 +1,133 @@
+using System.Text;
+using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Health;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Pki;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Exoscale.Instances;
+
+namespace Masterplan.Activities.Recovery;
+
+/// <summary>Corrects old records by what the cloud and the nodes show. It changes neither, and warns of each gap.</summary>
+internal sealed class RecordsAdoption(ClusterScope scope)
+{
+    private const int LargestFile = 1 << 20;
+
+    /// <summary>Throws if the cluster has keys that no node can return.</summary>
+    public async Task RunAsync()
+    {
+        var instances = (await CloudResources.InstancesAsync(scope)).Where(one => !one.IsLeaving).ToList();
+        await AdoptMachinesAsync(instances);
+
+        var running = instances.Where(one => one.State == InstanceState.Running).Select(one => one.Name);
+        var answers = new List<bool?>();
+        foreach (var master in scope.Plan.Masters.Select(master => master.Name).Intersect(running))
+            answers.Add(await TryAdoptKeysAsync(master));
+
+        if (!answers.Contains(true))
+            await DemandSameKeysAsync(isRefused: answers.Contains(false));
+
+        await AdoptVersionsAsync();
+    }
+
+    private async Task AdoptMachinesAsync(List<Instance> instances)
+    {
+        foreach (var node in scope.Plan.AllNodes)
+        {
+            var entry = await scope.FindInstanceAsync(node.Name);
+            var named = instances.FindAll(instance => instance.Name == node.Name);
+            if (named.Count == 0 && entry is { IsMade: true })
+                scope.Warn($"Node '{node.Name}' has no machine. It was lost, or removed from a later spec.");
+            else if (named is [var only] && entry?.ResourceId != $"{only.Id}")
+                await AdoptMachineAsync(only);
+        }
+
+        foreach (var unknown in UnknownMachines.Of(scope.Plan, await scope.HeldAsync(), instances))
+            scope.Warn(unknown);
+    }
+
+    private async Task AdoptMachineAsync(Instance machine)
+    {
+        var hasNetwork = scope.Plan.Spec.Network.Private.Length > 0;
+        var network = hasNetwork ? await AttachPrivateNetworks.OfNodesAsync(scope) : null;
+        await scope.RememberAsync(machine.Name, row => row.HostKey = null);
+        await scope.RecordAsync(
+            ResourceKinds.Instance, machine.Name, $"{machine.Id}", machine.PublicIp, network?.AddressOf(machine.Id));
+        scope.Warn($"Node '{machine.Name}' has a new machine. It is recorded now.");
+    }
+
+    /// <summary>False if the master has another SSH key or authority. Null if it cannot say.</summary>
+    private async Task<bool?> TryAdoptKeysAsync(string master)
+    {
+        var (path, token) = ($"{NodePaths.KubernetesPki}/ca.crt", scope.CancellationToken);
+        if (scope.Secrets.FindSshKey(scope.Cluster) is null)
+            return false;
+
+        try
+        {
+            await using var node = await scope.OpenAsync(master);
+            if ((await node.InspectAsync([path], token)).Count == 0)
+                return null;
+            if (!IsKnown(Encoding.UTF8.GetString(await node.ReadAsync(path, 0, LargestFile, token))))
+                return false;
+
+            await OutdatedRecords.AdoptKeysAsync(scope, node);
+            return true;
+        }
+        catch (NodeException fault)
+        {
+            return fault.IsKeyRefused ? false : null;
+        }
+    }
+
+    private bool IsKnown(string bundle)
+    {
+        const CertificateAuthorityName Name = CertificateAuthorityName.Kubernetes;
+        if (scope.Secrets.Missing(scope.Cluster).Count > 0)
+            return false;
+        if (scope.Secrets.FindRotation(scope.Cluster) is not { } rotation)
+            return bundle == scope.Secrets.Authority(scope.Cluster, Name).Certificate;
+
+        var (old, next) = (rotation.Old.Authorities[Name].Certificate, rotation.New.Authorities[Name].Certificate);
+        return bundle == old || bundle == old + next || bundle == next;
+    }
+
+    /// <summary>A cluster without masters must still be restorable. A rotation replaces the cloud's SSH key too.</summary>
+    private async Task DemandSameKeysAsync(bool isRefused)
+    {
+        var registered = await scope.Cloud.SshKeys.FindAsync(scope.Plan.SshKeyName, scope.CancellationToken);
+        if (isRefused || (registered is not null && !await scope.OwnsAsync(registered)))
+            throw LostKeys(scope.Cluster);
+
+        scope.Warn("No master could be read, so the keys are not proven.");
+    }
+
+    public static SecretException LostKeys(string cluster) => new(
+        $"Cluster '{cluster}' has newer authorities and a newer SSH key than this host's records. "
+        + "No node has their private keys, so they cannot be adopted. "
+        + "Restore a newer database, import a newer export, or name a bucket that has them after --fetch.");
+
+    private async Task AdoptVersionsAsync()
+    {
+        var snapshot = await new ClusterObserver(scope).TakeAsync(SnapshotParts.Nodes);
+        var versions = new HashSet<string>();
+        foreach (var name in snapshot.Built.Select(node => node.Name).Where(snapshot.IsReady))
+        {
+            var version = snapshot.FindNode(name)!.KubeletVersion()!;
+            versions.Add(version);
+            await scope.RememberAsync(name, row => row.Version = version);
+        }
+
+        var recorded = (await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken))!.Version;
+        if (versions.Count != 1 || versions.Contains(recorded))
+            return;
+
+        await scope.Registry.SetVersionAsync(scope.Cluster, KubernetesVersion.Parse(versions.Single()), scope.CancellationToken);
+        scope.Service<ClaimBook>().Delete(new(scope.Cluster, ClaimKinds.Upgrade));
+        scope.Warn($"The nodes run {versions.Single()}. That version is recorded now, without a way back to {recorded}.");
+    }
+}

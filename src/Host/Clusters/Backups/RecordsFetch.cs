@@ -1,0 +1,171 @@
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Recovery;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Clusters.Claims;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Setup;
+using Masterplan.Runtime.Runs;
+using Microsoft.EntityFrameworkCore;
+
+namespace Masterplan.Host.Clusters.Backups;
+
+/// <summary>The backup is empty if there was none to fetch.</summary>
+internal sealed record FetchedBackup(string Backup, bool IsNew)
+{
+    /// <summary>The host had older records of the cluster.</summary>
+    public bool IsUpdated { get; init; }
+
+    /// <summary>The runs that began with the older records.</summary>
+    public IReadOnlyList<string> Cancelled { get; init; } = [];
+
+    public IReadOnlyList<string> Notes { get; init; } = [];
+}
+
+/// <summary>Brings a host up to date: from the bucket, and from the cluster where the bucket does not suffice.</summary>
+internal sealed class RecordsFetch(OperationScope scope)
+{
+    /// <summary>In place of an address, it leaves the bucket out.</summary>
+    public const string OnlyCluster = "cluster";
+
+    private readonly BackupCopies _copies = scope.Get<BackupCopies>();
+    private readonly CancellationToken _token = scope.CancellationToken;
+    private readonly List<string> _notes = [];
+    private readonly List<string> _cancelled = [];
+    private bool _isUpdated;
+
+    /// <summary>Without an address, the cluster's spec names the bucket.</summary>
+    public async Task<FetchedBackup> RunAsync(string url, string id)
+    {
+        var isNew = await scope.FindAsync() is null;
+        var backup = "";
+        if (await AddressAsync(url) is { } address)
+        {
+            using var plain = Bucket.Open(address, scope.Services);
+            var bucket = _copies.Encrypted(plain);
+            backup = await FromBucketAsync(bucket, id, isNew);
+            _notes.InsertRange(0, bucket.Skipped);
+        }
+        else if (id != EtcdBackups.Latest)
+        {
+            throw new ConfigurationException($"Backup '{id}'", "backup", "There is no bucket to fetch it from.");
+        }
+
+        await FromClusterAsync(isAsked: url is "" or OnlyCluster);
+        return new(backup, isNew) { IsUpdated = _isUpdated && !isNew, Notes = _notes, Cancelled = _cancelled };
+    }
+
+    private async Task<BucketAddress?> AddressAsync(string url)
+    {
+        const string Example = "https://sos-ch-gva-2.exo.io/my-backups";
+        if (url is not ("" or OnlyCluster))
+            return BucketAddress.Parse(url) ?? throw Refusal($"'{url}' is not a bucket's address; one is {Example}.");
+        if (await scope.FindAsync() is null)
+            throw Refusal($"Cluster '{scope.Cluster}' is not known here, so name its bucket, as in {Example}.");
+
+        var plan = await scope.PlanAsync();
+        return url == OnlyCluster ? null : BucketAddress.Of(plan.Spec, scope.Get<IClouds>().IsRehearsal);
+
+        static ConfigurationException Refusal(string problem) => new("The bucket", "url", problem);
+    }
+
+    private async Task<string> FromBucketAsync(EncryptedBucket bucket, string id, bool isNew)
+    {
+        var backup = "";
+        try
+        {
+            (backup, _) = await _copies.FetchAsync(bucket, scope.Cluster, id, _token);
+        }
+        catch (MasterplanException fault) when (id == EtcdBackups.Latest && fault is ConfigurationException or SecretException)
+        {
+            if (await _copies.Records.FindNewestAsync(bucket, scope.Cluster, built: null, _token) is not { } records)
+                throw;
+            if (isNew)
+                await StoreAsync(records);
+            _notes.Add($"Bucket '{bucket}' has the cluster's records, but no usable backup.");
+        }
+
+        await CatchUpAsync(bucket);
+        return backup;
+    }
+
+    private async Task CatchUpAsync(EncryptedBucket bucket)
+    {
+        var own = await _copies.Records.ReadOwnAsync(scope.Cluster, _token);
+        var ownBuilt = own.ReadGeneration().Current.Built;
+        var built = (await FindAheadAsync())?.Built ?? ownBuilt;
+        var newest = await _copies.Records.FindNewestAsync(bucket, scope.Cluster, built, _token);
+        if (newest is null || (built == ownBuilt && !newest.Supersedes(own)))
+            return;
+
+        await CancelRunsAsync();
+        await StoreAsync(newest);
+        _isUpdated = true;
+        if (built != ownBuilt)
+            _notes.Add($"Backups from before {newest.Cluster.CreatedAt:u} belong to an earlier cluster with this name.");
+    }
+
+    private async Task FromClusterAsync(bool isAsked)
+    {
+        var ahead = await FindAheadAsync();
+        if (ahead is null && (!isAsked || _isUpdated))
+            return;
+
+        var cluster = new ClusterScope(scope.Services, "", await scope.PlanAsync(), _token) { Warnings = _notes };
+        var places = (await GenerationPlaces.OfAsync(cluster))!;
+        if (ahead is not null && ahead.Built != Generation.First(places.Cluster).Built)
+            throw RecordsAdoption.LostKeys(scope.Cluster);
+        if (ahead is null && await scope.Get<ActiveRuns>().IsAnyUnderWayAsync(scope.Cluster, _token))
+            return;
+
+        await new RecordsAdoption(cluster).RunAsync();
+        if (ahead is null)
+            return;
+
+        await CancelRunsAsync();
+        await places.AdoptAsync(ahead);
+        _isUpdated = true;
+        _notes.Add(
+            "The cluster cannot prove later changes to its spec, your secrets, workflows or backups. "
+            + $"Compare it with your newest spec: `masterplan apply {scope.Cluster} --spec FILE --dry-run`.");
+    }
+
+    private async Task<Generation?> FindAheadAsync()
+    {
+        if (await scope.FindPlanAsync() is null)
+            return null;
+
+        var places = await GenerationPlaces.OfAsync(await scope.OfClusterAsync());
+        return await places!.FindAheadAsync();
+    }
+
+    private async Task StoreAsync(ClusterRecords records)
+    {
+        await using var database = await scope.Get<IDbContextFactory<ClusterDatabase>>().CreateDbContextAsync(_token);
+        await records.ReplaceAsync(database, scope.Get<ISecretStore>(), _token);
+    }
+
+    /// <summary>These runs would repeat steps that the other copy has completed.</summary>
+    private async Task CancelRunsAsync()
+    {
+        if (_isUpdated)
+            return;
+
+        var (active, runtime) = (scope.Get<ActiveRuns>(), scope.Get<IWorkflowRuntime>());
+        var runs = await active.ListAsync(scope.Cluster, _token);
+        _cancelled.AddRange(runs.Where(run => !ClusterWorkflows.IsPart(run, runs)).Select(run => run.Id));
+        if (await active.FindSoakingAsync(scope.Cluster, _token) is { } soaking)
+            _cancelled.Add(soaking);
+
+        foreach (var run in _cancelled)
+        {
+            await runtime.AbandonAsync(run, _token);
+            if (scope.Get<HostSetup>().Role != HostRole.Answers)
+                await runtime.WaitAsync(run, _token);
+            _notes.Add($"Run {run} began with the older records, and is cancelled.");
+        }
+
+        scope.Get<Generations>().Forget(scope.Cluster);
+    }
+}
