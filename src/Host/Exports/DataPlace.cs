@@ -20,7 +20,7 @@ internal sealed class DataPlace(ServiceProvider services, DatabaseCopy database,
         ["Audit"] = "TRUE",
         ["Triggers"] = "TRUE",
         ["Definitions"] = "Version = 1 AND 'shipped/' || DefinitionId IN (SELECT Name FROM Documents)",
-        ["Documents"] = "Name LIKE 'shipped/%'",
+        ["Documents"] = $"Name = '{AuditLog.Last}' OR Name LIKE 'shipped/%'",
     };
 
     public string Name => database.Name;
