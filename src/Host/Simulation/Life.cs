@@ -212,7 +212,7 @@ internal sealed class Life
         if (planned.Kind.NeedsHost && !_scene.Host.IsRunning)
             return false;
 
-        _scene.Copies.TakeBefore(planned);
+        _scene.DatabaseCopies.TakeBefore(planned);
         if (await planned.Kind.HappenAsync(_scene, new(planned.Seed)) is not { } text)
             return false;
         Record(planned, text, during);

@@ -30,7 +30,7 @@ internal sealed class Scene : IAsyncDisposable
         Runs = new(Name, clock);
         Host = new(this);
         Host.Lost += Runs.Forget;
-        Copies = new(this);
+        DatabaseCopies = new(this);
         Terminal = new(this, Host);
         Internet = new(this);
         Workloads = new(this);
@@ -58,7 +58,7 @@ internal sealed class Scene : IAsyncDisposable
 
     public SimulatedHost Host { get; }
 
-    public DatabaseCopies Copies { get; }
+    public DatabaseCopies DatabaseCopies { get; }
 
     public Terminal Terminal { get; }
 

@@ -63,11 +63,13 @@ public sealed class DamagedKeysTests
             await DamageAsync(stage, path);
 
         var status = await stage.SucceedAsync("status demo");
-        var steps = (await stage.ShouldRunAsPlannedAsync()).Steps();
+        var planned = (await stage.RunAsync("plan", "demo")).Steps();
+        var steps = await stage.ChangesAsync((await stage.SucceedAsync("bootstrap demo")).Run);
 
         status.Summary["health"].ShouldBe("degraded");
         sound.Keys.ShouldAllBe(path => status.Summary["advice"].Contains(path));
         sound.ShouldAllBe(file => disk.ReadText(file.Key) == file.Value);
+        steps.Distinct().ShouldBe(planned.Distinct(), ignoreOrder: true);
         steps.ShouldAllBe(step => step.Contains(Master));
         restarted.ShouldAllBe(name => steps.Any(step => step.StartsWith("restart") && step.Contains(name)));
         disk.IsFile($"{ControlPlaneFiles.Encryption}.damaged").ShouldBeTrue();

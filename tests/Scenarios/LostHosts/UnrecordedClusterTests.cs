@@ -1,4 +1,7 @@
+using Masterplan.Host.Exports;
+using Masterplan.Host.Setup;
 using Masterplan.Rehearsals.Harness;
+using Masterplan.Scenarios.Scheduling;
 using Masterplan.Scenarios.WorstDay;
 
 namespace Masterplan.Scenarios.LostHosts;
@@ -9,12 +12,10 @@ public sealed class UnrecordedClusterTests
     public async Task Every_command_of_a_host_without_records_names_the_way_to_them_and_leaves_it_open()
     {
         await using var stage = new Stage();
-        stage.Environment["MASTERPLAN_EXPORT_PASSPHRASE"] = "a-long-passphrase";
         await stage.BootstrapAsync();
-        var (spec, export) = (stage.Spec(), stage.Write(""));
+        var spec = stage.Spec();
         var elsewhere = stage.Spec(more: "zone: de-fra-1");
         var triggered = stage.Spec(more: "triggers: [{name: dump, workflow: lost, cron: '0 3 * * *'}]");
-        await stage.SucceedAsync($"export {export} --force");
         Array.ForEach(Directory.GetFiles(stage.Data, "masterplan.db*"), File.Delete);
         var before = (await stage.MutationsAsync()).Count;
         string[] commands =
@@ -33,7 +34,8 @@ public sealed class UnrecordedClusterTests
         var doctor = await stage.RunAsync("doctor", "demo", "--spec", spec);
         doctor.Output.ShouldContain("lacks its records");
         (await stage.MutationsAsync()).Count.ShouldBe(before);
-        await stage.SucceedAsync($"import {export}");
-        await stage.ShouldHaveNothingToDoAsync();
+        await using var place = await DataPlace.OpenAsync(new(stage.Data), StoreSettings.Embedded, Flows.Token);
+        (await place.HeldAsync(Flows.Token)).ShouldNotBeEmpty();
+        await Should.NotThrowAsync(() => place.RefuseFullAsync(Flows.Token));
     }
 }

@@ -32,9 +32,6 @@ internal sealed class Internet(Scene scene)
         .Select(notices => notices.Last())
         .Where(notice => notice.Kind == "problem");
 
-    /// <summary>By BUCKET/NAME.</summary>
-    public IDictionary<string, byte[]> Objects => _bucket.Objects;
-
     public BucketAddress? Bucket => BucketAddress.Of(scene.History.Spec, isRehearsal: true);
 
     /// <summary>When the bucket last got a complete backup that it did not have.</summary>

@@ -22,12 +22,14 @@ internal sealed partial class BucketContent(Scene scene)
     private HashSet<string> _proven = [];
     private DateTimeOffset? _newestBackup;
 
+    private Copies Copies => scene.Internet.Copies;
+
     public void Check(IReadOnlyList<NodeState> nodes)
     {
         if (scene.Internet.Bucket is null || !scene.Host.IsRunning || scene.IsEnding)
             return;
 
-        var objects = scene.Internet.Objects.Where(one => IsDocument(one.Key)).ToList();
+        var objects = Copies.Bucket.Objects.Where(one => IsDocument(one.Key) && !Copies.IsForeign(one.Key)).ToList();
         if (objects.Count != _opened.Count || !objects.TrueForAll(one => _opened.ContainsKey(one.Value)))
         {
             _opened = objects.ToDictionary(
@@ -35,7 +37,9 @@ internal sealed partial class BucketContent(Scene scene)
             _proven = [];
         }
 
-        CheckBackup();
+        if (!Copies.Bucket.KeepsVersions)
+            CheckBackup();
+
         foreach (var master in nodes.Where(node => node.ApiServer is not null && !KeyEvents.HasWrongKey(node)))
             CheckKeys(master);
     }
@@ -62,7 +66,7 @@ internal sealed partial class BucketContent(Scene scene)
 
     private void CheckBackup()
     {
-        var whole = _opened.Values.Where(one => one.Parts.TrueForAll(scene.Internet.Objects.ContainsKey));
+        var whole = _opened.Values.Where(one => one.Parts.TrueForAll(Copies.Bucket.Objects.ContainsKey));
         var newest = whole.Max(one => one.TakenAt);
         if (_newestBackup is { } known && (newest is null || newest < known))
             scene.Break(Promise.Records, $"The bucket has lost its newest backup, of {known:MM-dd HH:mm}.");

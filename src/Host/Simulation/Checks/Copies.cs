@@ -23,6 +23,8 @@ internal sealed class Copies(Scene scene, MemoryBucket bucket)
             _proven = $"{path[..^Proof.Length]}/manifest";
     }
 
+    public bool IsForeign(string path) => _foreign.ContainsKey(path);
+
     public void AddForeign(string path) => bucket.Store(path, _foreign[path] = "foreign"u8.ToArray());
 
     public void Hide(string path)

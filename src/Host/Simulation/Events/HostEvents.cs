@@ -37,7 +37,7 @@ internal static class HostEvents
 
     private static async Task<string?> RestoreOlderCopyAsync(Scene scene, Random random)
     {
-        if (scene.Copies.Choose(random) is not { } copy)
+        if (scene.DatabaseCopies.Choose(random) is not { } copy)
             return null;
 
         var lost = await ChangesAsync(scene.Host, copy.At);
@@ -54,7 +54,7 @@ internal static class HostEvents
 
     private static async Task<string?> StartSecondCopyAsync(Scene scene, Random random)
     {
-        var (copy, second) = (scene.Copies.Take(), new SimulatedHost(scene, $"second-{scene.Story.Lines.Count}"));
+        var (copy, second) = (scene.DatabaseCopies.Take(), new SimulatedHost(scene, $"second-{scene.Story.Lines.Count}"));
         await second.MoveAsync(copy.File);
         var terminal = new Terminal(scene, second);
         terminal.Accepted += scene.Terminal.Announce;

@@ -22,7 +22,7 @@ internal static class KeyEvents
 
         var master = random.OneOf(masters);
         var file = ControlPlaneFiles.EncryptionConfiguration([Wrong]);
-        master.Machine.Disk.Write(ControlPlaneFiles.Encryption, Encoding.UTF8.GetBytes(file));
+        master.Machine.Disk.WriteText(ControlPlaneFiles.Encryption, file, "0600");
         return $"'{master.Name}' gets a wrong encryption key.";
     }
 }
