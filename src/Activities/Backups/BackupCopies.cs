@@ -175,7 +175,7 @@ public sealed class BackupCopies(
         if (row is null || parts.Count == 0)
             throw Removed(backup);
 
-        var records = await ClusterRecords.ReadAsync(database, secrets, cluster, token);
+        var records = await Records.ReadOwnAsync(cluster, token);
         var manifest = JsonSerializer.SerializeToUtf8Bytes(new BackupManifest(row, parts, records));
         await bucket.WriteAsync(CopySurvey.NameOf(cluster, id, CopySurvey.Manifest), manifest, token);
     }

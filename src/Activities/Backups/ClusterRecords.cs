@@ -18,6 +18,9 @@ internal sealed record ClusterRecords(
     /// <summary>The generation, due changes of machines, patches and the like.</summary>
     public IReadOnlyList<DocumentRow> Documents { get; init; } = [];
 
+    /// <summary>See <see cref="IHostRecords"/>.</summary>
+    public string? Host { get; init; }
+
     public static async Task<ClusterRecords> ReadAsync(
         ClusterDatabase database, ISecretStore secrets, string cluster, CancellationToken cancellationToken)
     {
@@ -52,7 +55,8 @@ internal sealed record ClusterRecords(
     public async Task ReplaceAsync(ClusterDatabase database, ISecretStore secrets, CancellationToken token)
     {
         var cluster = Cluster.Name;
-        KeepingKeysOf(secrets).Add(database, secrets);
+        var isNew = !await database.Clusters.AnyAsync(row => row.Name == cluster, token);
+        (isNew ? WithoutUsersSecretsOf(secrets) : this).KeepingKeysOf(secrets).Add(database, secrets);
         var dropped = SecretsOf(secrets, cluster).Except(Secrets.Keys);
         foreach (var name in dropped.Where(name => !ClusterSecrets.IsUsers(cluster, name)))
             secrets.DeleteAll(name);
@@ -114,6 +118,13 @@ internal sealed record ClusterRecords(
 
     private List<EncryptionKey> EncryptionKeys() =>
         Parse<List<EncryptionKey>>(Secrets.GetValueOrDefault(ClusterSecrets.EncryptionOf(Cluster.Name))) ?? [];
+
+    /// <summary>A secret that a person has stored on a new host is newer than the bucket's.</summary>
+    private ClusterRecords WithoutUsersSecretsOf(ISecretStore secrets)
+    {
+        var stored = SecretsOf(secrets, Cluster.Name).Where(name => ClusterSecrets.IsUsers(Cluster.Name, name));
+        return this with { Secrets = Secrets.ExceptBy(stored, secret => secret.Key).ToDictionary() };
+    }
 
     /// <summary>Records that were adopted from the cluster lack the retired keys, which older backups need.</summary>
     private ClusterRecords KeepingKeysOf(ISecretStore secrets)

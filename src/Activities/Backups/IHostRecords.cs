@@ -8,8 +8,11 @@ internal interface IHostRecords
 {
     Task<string> ReadAsync(string cluster, CancellationToken token);
 
-    /// <summary>Overwrites nothing that was changed here. The cluster must be known.</summary>
-    Task<Restored> RestoreAsync(string cluster, string? saved, CancellationToken token);
+    /// <summary>
+    /// Overwrites nothing that was changed here. It follows the restore of the cluster's records,
+    /// and reports all that differs from the reading before that.
+    /// </summary>
+    Task RestoreAsync(string cluster, string saved, string before, Restored report, CancellationToken token);
 }
 
 internal sealed class Restored

@@ -10,8 +10,18 @@ internal sealed class RecordCopies(IDbContextFactory<ClusterDatabase> databases,
 {
     private const int Kept = 3;
 
-    public Task<ClusterRecords> ReadOwnAsync(string cluster, CancellationToken token) =>
-        databases.UseAsync(database => ClusterRecords.ReadAsync(database, secrets, cluster, token), token);
+    /// <summary>Null on an Elsa server.</summary>
+    public IHostRecords? Host { get; set; }
+
+    public async Task<ClusterRecords> ReadOwnAsync(string cluster, CancellationToken token)
+    {
+        await using var database = await databases.CreateDbContextAsync(token);
+        var records = await ClusterRecords.ReadAsync(database, secrets, cluster, token);
+        if (Host is null || !records.Cluster.HasBucket())
+            return records;
+
+        return records with { Host = await Host.ReadAsync(cluster, token) };
+    }
 
     public async Task WriteAsync(EncryptedBucket bucket, string cluster, CancellationToken token)
     {

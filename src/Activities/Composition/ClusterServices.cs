@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Masterplan.Activities.Approvals;
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Diagnosis;
 using Masterplan.Activities.Drains;
@@ -45,7 +46,7 @@ public static class ClusterServices
         .AddSingleton<BootstrapPlanner>()
         .AddSingleton<RebootLock>()
         .AddSingleton<EtcdBackups>()
-        .AddSingleton<BackupCopies>()
+        .AddSingleton(Copies)
         .AddSingleton<CopyFailures>()
         .AddSingleton<DrillReports>()
         .AddSingleton<CopyPlaces>()
@@ -87,6 +88,13 @@ public static class ClusterServices
 
     private static IDbContextFactory<ClusterDatabase> Databases(IServiceProvider provider) =>
         provider.GetRequiredService<IDbContextFactory<ClusterDatabase>>();
+
+    private static BackupCopies Copies(IServiceProvider provider)
+    {
+        var copies = ActivatorUtilities.CreateInstance<BackupCopies>(provider);
+        copies.Records.Host = provider.GetService<IHostRecords>();
+        return copies;
+    }
 
     private static TimeProvider Clock(IServiceProvider provider) => provider.GetRequiredService<TimeProvider>();
 

@@ -175,4 +175,6 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
 public static class ClusterRowExtensions
 {
     public static StoredSpec ReadSpec(this ClusterRow row) => new(row.Name, row.SpecYaml, row.Resolved, row.Version);
+
+    internal static bool HasBucket(this ClusterRow row) => row.ReadSpec().LastKnown?.Backup.Bucket.Length > 0;
 }

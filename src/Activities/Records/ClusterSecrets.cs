@@ -153,7 +153,8 @@ public sealed partial class ClusterSecrets(ISecretStore store, CertificateFactor
     internal static string EncryptionOf(string cluster) => NameOf(cluster, Encryption);
 
     internal static bool IsUsers(string cluster, string name) =>
-        name.StartsWith(NameOf(cluster, Own), StringComparison.Ordinal);
+        name.StartsWith(NameOf(cluster, Own), StringComparison.Ordinal)
+        || name.StartsWith(NameOf(cluster, Registries), StringComparison.Ordinal);
 
     internal static bool IsIssued(string cluster, string name) =>
         name.StartsWith(NameOf(cluster, CertificatesOf("")), StringComparison.Ordinal);

@@ -1,5 +1,6 @@
 using Masterplan.Host.Access;
 using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Steering;
 using Masterplan.Host.Setup;
 using Masterplan.Runtime.Definitions;
 using Microsoft.AspNetCore.Authorization;
@@ -93,12 +94,12 @@ internal static class ApiEndpoints
         ((IEndpointConventionBuilder)api).Finally(BoundBodies.Check);
         api.MapClusters();
         api.MapRuns();
-        api.MapSchedules();
+        api.MapHostChanges().MapSchedules();
         api.MapApprovals();
-        api.MapNotifications();
-        api.MapShippedWorkflows();
-        api.MapWorkflowFiles();
-        api.MapAccess();
+        api.MapHostChanges().MapNotifications();
+        api.MapHostChanges().MapShippedWorkflows();
+        api.MapHostChanges().MapWorkflowFiles();
+        api.MapHostChanges().MapAccess();
         api.MapGet("/host", (HostSetup setup, TimeProvider clock) => Results.Ok(new HostView(setup.Cloud?.IsRehearsal, clock.GetUtcNow())))
             .Answers<HostView>("The cloud that this host works on, and the time on its clock.");
     }

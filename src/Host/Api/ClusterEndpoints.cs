@@ -44,9 +44,10 @@ internal static class ClusterEndpoints
             .Answers<IReadOnlyList<string>>("What to fix before an upgrade to a version. Changes nothing.", 400);
         api.MapGet("/clusters/{name}/upgrade-outlook", UpgradeOutlookAsync).Demand(AccessRole.Operator)
             .Answers<UpgradeOutlook>("What to fix before an upgrade to a version, and what its drains destroy. Changes nothing.", 400);
-        api.MapPost("/clusters/{name}/registries/{host}", LogIn).Audited("Log in to a registry").Does(
+        var logins = api.MapHostChanges();
+        logins.MapPost("/clusters/{name}/registries/{host}", LogIn).Audited("Log in to a registry").Does(
             "Stores a password for a registry or mirror. Nodes get it with the next bootstrap. The cluster may not exist yet.", 400);
-        api.MapDelete("/clusters/{name}/registries/{host}", LogOut).Audited("Log out of a registry")
+        logins.MapDelete("/clusters/{name}/registries/{host}", LogOut).Audited("Log out of a registry")
             .Does("Deletes the password for a registry or mirror. Nodes lose it with the next bootstrap.", 404);
         api.MapPost("/clusters/{name}/backups/fetch", FetchAsync).Audited("Fetch a backup")
             .Answers<FetchedBackup>("Fetches a backup from a bucket, and the cluster's records if this host has none or older ones.", 400);
@@ -55,7 +56,7 @@ internal static class ClusterEndpoints
         api.MapApplyPlan();
         api.MapDoctor();
         api.MapSelftest();
-        api.MapSecrets();
+        api.MapHostChanges().MapSecrets();
         MapKnown(api.MapGroup("/clusters/{name}").AddEndpointFilter(RefuseUnknownAsync));
     }
 

@@ -36,9 +36,9 @@ internal static class AccessCommands
         new Command("add", "Create a key and print it, this once.")
         {
             Name, CommonOptions.Server, Role, Workflow,
-        }.Asking(AddKeyAsync),
+        }.Changing(AddKeyAsync),
         new Command("remove", "Remove a key.") { Name, CommonOptions.Server }
-            .Asking((host, parsed, token) => RemoveAsync(host, parsed, "key", token)),
+            .Changing((host, parsed, token) => RemoveAsync(host, parsed, "key", token)),
         CommonOptions.Server,
     }.Asking((host, _, token) => ListAsync(host, "keys", token));
 
@@ -168,7 +168,7 @@ internal static class RegistryCommands
         new Command("registry-login", "Let nodes use a registry or mirror that asks for a password, which is read from standard input.")
         {
             CommonOptions.Cluster, Registry, User, CommonOptions.Server,
-        }.Asking(async (host, parsed, token) =>
+        }.Changing(async (host, parsed, token) =>
         {
             await host.PostAsync(Path(parsed), new RegistryLogin(parsed.GetValue(User)!, AccessCommands.Password()), token);
             Announce(parsed, "get");
@@ -177,7 +177,7 @@ internal static class RegistryCommands
     public static Command Logout() => new Command("registry-logout", "Delete the password for a registry or mirror.")
     {
         CommonOptions.Cluster, Registry, CommonOptions.Server,
-    }.Asking(async (host, parsed, token) =>
+    }.Changing(async (host, parsed, token) =>
         {
             await host.DeleteAsync(Path(parsed), token);
             Announce(parsed, "lose");

@@ -60,7 +60,8 @@ internal static class BackupCommand
             await AwaitEndsAsync(parsed, fetched.Cancelled, cancellationToken);
 
         var result = Describe(fetched, parsed.GetValue(CommonOptions.Cluster)!);
-        parsed.Print(fetched, string.Join('\n', fetched.Notes.Select(Printable.Line).Append(result)));
+        var lines = fetched.Restored.Select(item => $"Restored {item}.").Concat(fetched.Notes);
+        parsed.Print(fetched, string.Join('\n', lines.Select(Printable.Line).Append(result)));
         return ExitCodes.Success;
     }
 

@@ -106,13 +106,17 @@ internal static class CommonOptions
 
     /// <summary>Opens the host for one answer.</summary>
     public static Command Asking(this Command command, Func<HostClient, ParseResult, CancellationToken, Task> act,
-        bool writesFolder = false) =>
+        bool writesFolder = false, CloudNeed cloud = CloudNeed.None) =>
         command.Running(async (parsed, cancellationToken) =>
         {
-            await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.None, cancellationToken, writesFolder);
+            await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, cloud, cancellationToken, writesFolder);
             await act(host, parsed, cancellationToken);
             return ExitCodes.Success;
         });
+
+    /// <summary>For a change that the buckets get at once. Its generation is marked in the cloud.</summary>
+    public static Command Changing(this Command command, Func<HostClient, ParseResult, CancellationToken, Task> act) =>
+        command.Asking(act, cloud: CloudNeed.IfThere);
 
     public static DataFolder Folder(this ParseResult parsed) => new(DataFolder.Choose(parsed.GetValue(Data)));
 

@@ -27,10 +27,10 @@ internal static class NotificationsCommand
     {
         CommonOptions.Server,
         CommonOptions.Create("add", "Add a channel; its address is read from standard input.", Name, Kind, From, To, CommonOptions.Server)
-            .Asking(AddAsync),
+            .Changing(AddAsync),
         CommonOptions.Create("test", "Send a test message.", Tested, CommonOptions.Server).Running(TestAsync),
         CommonOptions.Create("remove", "Remove a channel.", Name, CommonOptions.Server)
-            .Asking((host, parsed, token) => host.DeleteAsync(PathOf(parsed.GetValue(Name)!), token)),
+            .Changing((host, parsed, token) => host.DeleteAsync(PathOf(parsed.GetValue(Name)!), token)),
     }.Asking(ListAsync);
 
     private static async Task AddAsync(HostClient host, ParseResult parsed, CancellationToken cancellationToken)

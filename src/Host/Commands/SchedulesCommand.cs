@@ -26,7 +26,7 @@ internal static class SchedulesCommand
     }.Asking(ListAsync);
 
     private static Command Steering(string action, string description) =>
-        CommonOptions.Create(action, description, Name, CommonOptions.Server).Asking(async (host, parsed, cancellationToken) =>
+        CommonOptions.Create(action, description, Name, CommonOptions.Server).Changing(async (host, parsed, cancellationToken) =>
         {
             var schedule = await host.PostAsync<ScheduleLine>(PathOf(parsed, action), new { }, cancellationToken);
             var text = schedule.IsPaused

@@ -11,11 +11,11 @@ internal static class SecretsCommand
     public static Command Create() => new("secrets", "The secrets that a cluster's manifests and charts refer to: set, list, remove.")
     {
         CommonOptions.Create("set", "Store a secret from standard input.", CommonOptions.Cluster, Secret, CommonOptions.Server)
-            .Asking(SetAsync),
+            .Changing(SetAsync),
         CommonOptions.Create("list", "List the names of the stored secrets.", CommonOptions.Cluster, CommonOptions.Server)
             .Asking(ListAsync),
         CommonOptions.Create("remove", "Delete a secret that the spec does not use.", CommonOptions.Cluster, Secret, CommonOptions.Server)
-            .Asking((host, parsed, token) => host.DeleteAsync(PathOf(parsed), token)),
+            .Changing((host, parsed, token) => host.DeleteAsync(PathOf(parsed), token)),
     };
 
     private static string PathOf(ParseResult parsed) => parsed.ClusterPath($"/secrets/{Uri.EscapeDataString(parsed.GetValue(Secret)!)}");

@@ -36,7 +36,7 @@ internal static class WorkflowFileCommands
     public static Command Apply() => new Command("apply", "Publish a folder of workflows: all, or none.")
     {
         Folder, IsDry, Overwrite, CommonOptions.Server,
-    }.Asking(ApplyAsync);
+    }.Changing(ApplyAsync);
 
     private static async Task ExportAsync(HostClient host, ParseResult parsed, CancellationToken token)
     {

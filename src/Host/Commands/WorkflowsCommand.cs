@@ -19,9 +19,9 @@ internal static class WorkflowsCommand
         new Command("diff", "Show how your version of a workflow differs from the shipped one.") { Id, CommonOptions.Server }
             .Asking(DiffAsync),
         new Command("merge", "Publish your version with the release's changes, unless they conflict.") { Id, CommonOptions.Server }
-            .Asking(MergeAsync),
+            .Changing(MergeAsync),
         new Command("take", "Publish the shipped version. Yours stays in the history.") { Id, CommonOptions.Server }
-            .Asking((host, parsed, token) => ChooseAsync(host, parsed, "shipped", token)),
+            .Changing((host, parsed, token) => ChooseAsync(host, parsed, "shipped", token)),
         new Command("keep", "Keep your version. The notice returns when a release changes the workflow again.") { Id, CommonOptions.Server }
             .Asking((host, parsed, token) => ChooseAsync(host, parsed, "keep", token)),
         WorkflowFileCommands.Export(),

@@ -27,9 +27,9 @@ internal static class PageEndpoints
         app.MapOwnWorkflows();
         app.MapUnlock();
         app.MapNodePages();
-        app.MapSchedulePages();
+        app.MapHostChanges().MapSchedulePages();
         app.MapApprovalPages();
-        app.MapShippedWorkflowPage();
+        app.MapHostChanges().MapShippedWorkflowPage();
         foreach (var action in RunAction.All)
         {
             app.MapPost($"/runs/{{id}}/{action.Name}", (string id, HttpContext context) => ActAsync(action, id, context))

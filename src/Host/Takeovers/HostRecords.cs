@@ -3,11 +3,13 @@ using Masterplan.Activities.Records;
 using Masterplan.Host.Access;
 using Masterplan.Host.Clusters.Triggers;
 using Masterplan.Runtime.Execution.Triggers;
+using Masterplan.Runtime.Store;
 
 namespace Masterplan.Host.Takeovers;
 
 /// <summary>Users and their API keys stay behind: a fetch must not give anybody a role on this host.</summary>
-internal sealed class HostRecords(IServiceProvider services, ISecretStore secrets, AccessStore access) : IHostRecords
+internal sealed class HostRecords(
+    IServiceProvider services, ISecretStore secrets, AccessStore access, ISharedStore store) : IHostRecords
 {
     private const string Channels = "notifications/";
     private const string Server = "server/";
@@ -22,36 +24,57 @@ internal sealed class HostRecords(IServiceProvider services, ISecretStore secret
     {
         var names = secrets.List(Channels).Concat(secrets.List(Server)).Order(StringComparer.Ordinal);
         var workflows = await Workflows.ReadAsync(token);
-        var schedules = await Schedules.ListAsync(token);
-        var triggers = await TriggersAsync(cluster, token);
         var keys = access.Read().Keys.Where(key => key.Workflow is not null);
         return JsonSerializer.Serialize(new Content
         {
             Workflows = workflows,
             Secrets = names.ToDictionary(name => name, name => secrets.Read(name) ?? []),
             WebhookKeys = [.. keys.Select(key => new WebhookKey(key, secrets.Read(Accounts.SecretOf(key)) ?? []))],
-            PausedSchedules = [.. schedules.Where(one => one.PausedAt is not null).Select(Pause.Of)],
-            PausedTriggers = [.. triggers.Where(one => one.State.PausedAt is not null).Select(one => one.Id)],
+            PausedSchedules = await PausesAsync(),
+            OfCluster = await OfClusterAsync(cluster, token),
         });
     }
 
-    public async Task<Restored> RestoreAsync(string cluster, string? saved, CancellationToken token)
+    public async Task RestoreAsync(
+        string cluster, string saved, string before, Restored report, CancellationToken token)
     {
-        var (content, report) = (JsonSerializer.Deserialize<Content>(saved ?? "{}")!, new Restored());
+        var content = JsonSerializer.Deserialize<Content>(saved)!;
+        var had = JsonSerializer.Deserialize<Content>(before)!;
+        var has = await OfClusterAsync(cluster, token);
+        foreach (var item in content.OfCluster.Except(had.OfCluster))
+        {
+            if (has.Contains(item))
+                report.Add(item.Title);
+            else if (has.Exists(own => own.Title == item.Title))
+                report.Keep(item.Title);
+        }
+
         foreach (var (name, secret) in content.Secrets)
             RestoreSecret(name, secret, report);
 
         // A schedule is paused before its workflow is published, so that it starts no run.
-        await RestorePausesAsync(cluster, content, report, token);
+        await RestorePausesAsync(content.PausedSchedules.Except(had.PausedSchedules), report);
         await Workflows.RestoreAsync(content.Workflows, report, token);
         foreach (var key in content.WebhookKeys)
             await RestoreKeyAsync(key, report);
-
-        return report;
     }
 
-    private async Task<List<ClusterTrigger>> TriggersAsync(string cluster, CancellationToken token) =>
-        (await Triggers.ListAsync(token)).FindAll(trigger => trigger.Plan.Name == cluster);
+    /// <summary>The cluster's records carry these. They are listed so that a change is noticed and named.</summary>
+    private async Task<List<Item>> OfClusterAsync(string cluster, CancellationToken token) =>
+    [
+        .. from name in secrets.List($"clusters/{cluster}/").Order(StringComparer.Ordinal)
+           where ClusterSecrets.IsUsers(cluster, name)
+           let hash = Convert.ToHexString(SHA256.HashData(secrets.Read(name) ?? []))
+           select new Item($"secret '{Path.GetFileName(name)}'", hash),
+        .. from trigger in await Triggers.ListAsync(token)
+           where trigger.Plan.Name == cluster && trigger.State.PausedAt is not null
+           select new Item($"the pause of schedule '{trigger.Id}'"),
+    ];
+
+    /// <summary>Also those of shipped workflows that a new host has not published yet.</summary>
+    private Task<List<Pause>> PausesAsync() => store.WriteAsync(session => session.Rows(
+        "SELECT DefinitionId, ActivityId FROM PausedSchedules ORDER BY DefinitionId, ActivityId",
+        row => new Pause(row.GetString(0), row.GetString(1))));
 
     private void RestoreSecret(string name, byte[] secret, Restored report)
     {
@@ -64,20 +87,12 @@ internal sealed class HostRecords(IServiceProvider services, ISecretStore secret
             report.Add(item);
     }
 
-    private async Task RestorePausesAsync(string cluster, Content content, Restored report, CancellationToken token)
+    private async Task RestorePausesAsync(IEnumerable<Pause> pauses, Restored report)
     {
-        var paused = (await Schedules.ListAsync(token)).Where(one => one.PausedAt is not null).Select(Pause.Of);
-        foreach (var (workflow, step) in content.PausedSchedules.Except(paused))
+        foreach (var (workflow, step) in pauses)
         {
             await Schedules.SetPausedAsync(new(workflow, VersionId: "", step, Rule: ""), isPaused: true);
             report.Add($"the pause of schedule '{workflow}'");
-        }
-
-        var running = (await TriggersAsync(cluster, token)).Where(one => one.State.PausedAt is null);
-        foreach (var trigger in running.IntersectBy(content.PausedTriggers, one => one.Id))
-        {
-            await Triggers.SetPausedAsync(trigger, isPaused: true, token);
-            report.Add($"the pause of schedule '{trigger.Id}'");
         }
     }
 
@@ -108,14 +123,13 @@ internal sealed class HostRecords(IServiceProvider services, ISecretStore secret
 
         public IReadOnlyList<Pause> PausedSchedules { get; init; } = [];
 
-        public IReadOnlyList<string> PausedTriggers { get; init; } = [];
+        public IReadOnlyList<Item> OfCluster { get; init; } = [];
     }
+
+    private sealed record Item(string Title, string Hash = "");
 
     /// <summary>An API key that can only start one workflow.</summary>
     private sealed record WebhookKey(ApiKey Key, byte[] Secret);
 
-    private sealed record Pause(string Workflow, string Step)
-    {
-        public static Pause Of(WorkflowSchedule schedule) => new(schedule.DefinitionId, schedule.ActivityId);
-    }
+    private sealed record Pause(string Workflow, string Step);
 }

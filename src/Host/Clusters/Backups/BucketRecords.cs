@@ -27,23 +27,26 @@ internal sealed class BucketRecords(IServiceProvider services, ClusterRegistry r
         return null;
     }
 
-    /// <summary>Returns the cause of a failure, which the status shows too.</summary>
     private async Task<string?> UpdateAsync(WorkflowInstance instance, CancellationToken token)
     {
-        if (instance.CorrelationId is not { } cluster || services.GetService<IClouds>() is not { } clouds)
-            return null;
-        if (!await MayHaveChangedAsync(instance, cluster, token))
+        if (instance.CorrelationId is not { } cluster || !await MayHaveChangedAsync(instance, cluster, token))
             return null;
 
+        return await SettleAsync(cluster, instance.Id, token);
+    }
+
+    /// <summary>Returns the cause of a failure, which the status shows too.</summary>
+    public async Task<string?> SettleAsync(string cluster, string run, CancellationToken token)
+    {
         var spec = (await registry.FindAsync(cluster, token))?.ReadSpec().LastKnown;
-        if (spec is null)
+        if (spec is null || services.GetService<IClouds>() is not { } clouds)
             return null;
 
         using var late = new CancellationTokenSource(Patience, clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, token);
         try
         {
-            await new ClusterScope(services, instance.Id, new(spec), either.Token).SettleRecordsAsync();
+            await new ClusterScope(services, run, new(spec), either.Token).SettleRecordsAsync();
             return null;
         }
         catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, token))

@@ -20,6 +20,9 @@ internal sealed record FetchedBackup(string Backup, bool IsNew)
     /// <summary>The runs that began with the older records.</summary>
     public IReadOnlyList<string> Cancelled { get; init; } = [];
 
+    /// <summary>Workflows, channels, secrets and pauses, such as "channel 'ops'".</summary>
+    public IReadOnlyList<string> Restored { get; init; } = [];
+
     public IReadOnlyList<string> Notes { get; init; } = [];
 }
 
@@ -33,7 +36,10 @@ internal sealed class RecordsFetch(OperationScope scope)
     private readonly CancellationToken _token = scope.CancellationToken;
     private readonly List<string> _notes = [];
     private readonly List<string> _cancelled = [];
+    private readonly Restored _restored = new();
     private bool _isUpdated;
+
+    private IHostRecords Host => scope.Get<IHostRecords>();
 
     /// <summary>Without an address, the cluster's spec names the bucket.</summary>
     public async Task<FetchedBackup> RunAsync(string url, string id)
@@ -53,7 +59,13 @@ internal sealed class RecordsFetch(OperationScope scope)
         }
 
         await FromClusterAsync(isAsked: url is "" or OnlyCluster);
-        return new(backup, isNew) { IsUpdated = _isUpdated && !isNew, Notes = _notes, Cancelled = _cancelled };
+        return new(backup, isNew)
+        {
+            IsUpdated = _isUpdated && !isNew,
+            Notes = [.. _notes, .. _restored.Warnings],
+            Cancelled = _cancelled,
+            Restored = _restored.Items,
+        };
     }
 
     private async Task<BucketAddress?> AddressAsync(string url)
@@ -72,6 +84,7 @@ internal sealed class RecordsFetch(OperationScope scope)
 
     private async Task<string> FromBucketAsync(EncryptedBucket bucket, string id, bool isNew)
     {
+        var before = await Host.ReadAsync(scope.Cluster, _token);
         var backup = "";
         try
         {
@@ -86,24 +99,29 @@ internal sealed class RecordsFetch(OperationScope scope)
             _notes.Add($"Bucket '{bucket}' has the cluster's records, but no usable backup.");
         }
 
-        await CatchUpAsync(bucket);
+        if (await CatchUpAsync(bucket) is { Host: { } saved })
+            await Host.RestoreAsync(scope.Cluster, saved, before, _restored, _token);
+
         return backup;
     }
 
-    private async Task CatchUpAsync(EncryptedBucket bucket)
+    /// <summary>Returns the bucket's records, unless this host's are newer.</summary>
+    private async Task<ClusterRecords?> CatchUpAsync(EncryptedBucket bucket)
     {
         var own = await _copies.Records.ReadOwnAsync(scope.Cluster, _token);
         var ownBuilt = own.ReadGeneration().Current.Built;
         var built = (await FindAheadAsync())?.Built ?? ownBuilt;
         var newest = await _copies.Records.FindNewestAsync(bucket, scope.Cluster, built, _token);
         if (newest is null || (built == ownBuilt && !newest.Supersedes(own)))
-            return;
+            return newest is null || own.Supersedes(newest) ? null : newest;
 
         await CancelRunsAsync();
         await StoreAsync(newest);
         _isUpdated = true;
         if (built != ownBuilt)
             _notes.Add($"Backups from before {newest.Cluster.CreatedAt:u} belong to an earlier cluster with this name.");
+
+        return newest;
     }
 
     private async Task FromClusterAsync(bool isAsked)

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Specs;
 using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Steering;
 using Masterplan.Host.Elsa.Requests;
 using Masterplan.Runtime.Definitions;
 
@@ -9,7 +10,7 @@ internal static class DefinitionChangeEndpoints
 {
     public static void MapDefinitionChanges(this IEndpointRouteBuilder api)
     {
-        var admin = api.MapGroup("").Demand(AccessRole.Admin).AddEndpointFilter(new DefinitionAudit());
+        var admin = api.MapHostChanges().Demand(AccessRole.Admin).AddEndpointFilter(new DefinitionAudit());
         var drafts = new DraftSaves();
         admin.MapPost("/workflow-definitions", SaveAsync).WithMetadata(drafts).AddEndpointFilter(drafts);
         admin.MapPost("/workflow-definitions/import",
