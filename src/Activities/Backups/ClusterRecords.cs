@@ -12,7 +12,7 @@ internal sealed record ClusterRecords(
     IReadOnlyList<ArtifactPinRow> ArtifactPins,
     IReadOnlyDictionary<string, byte[]> Secrets)
 {
-    /// <summary>Only that of an upgrade, because the others end with their runs.</summary>
+    /// <summary>Only those of <see cref="OpenWork"/>.</summary>
     public IReadOnlyList<ClaimRow> Claims { get; init; } = [];
 
     /// <summary>The generation, due changes of machines, patches and the like.</summary>
@@ -31,7 +31,7 @@ internal sealed record ClusterRecords(
         var ledger = await queries.Resources(database, cluster).ToListAsync(cancellationToken);
         var nodes = await queries.Nodes(database, cluster).ToListAsync(cancellationToken);
         var pins = await queries.Pins(database, cluster).ToListAsync(cancellationToken);
-        var claims = await queries.Claims(database, cluster, ClaimKinds.Upgrade).ToListAsync(cancellationToken);
+        var claims = await OpenWork.ClaimsAsync(database, cluster, cancellationToken);
 
         var contents = SecretsOf(secrets, cluster).ToDictionary(name => name, name => secrets.Read(name) ?? []);
         return new(row, ledger, nodes, pins, contents) { Claims = claims, Documents = documents };
@@ -47,7 +47,9 @@ internal sealed record ClusterRecords(
         database.Ledger.AddRange(Ledger);
         database.Nodes.AddRange(Nodes);
         database.ArtifactPins.AddRange(ArtifactPins);
-        database.Claims.AddRange(Claims);
+        // The claims of hooks name no cluster, so this host may still have some of them.
+        var turns = database.Claims.Where(row => row.Kind == ClaimKinds.Hooks).Select(row => row.Subject).ToList();
+        database.Claims.AddRange(Claims.Where(row => !turns.Contains(row.Subject)));
         database.Documents.AddRange(Documents);
     }
 

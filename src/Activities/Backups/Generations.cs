@@ -33,14 +33,16 @@ internal sealed class Generations(TimeProvider clock) : IGenerations
     public Task BeforeChangeAsync(ClusterScope scope) => AloneAsync(scope, async lease =>
     {
         var keys = await KeysAsync(scope);
-        if (lease?.Keys == keys && lease.Plan == scope.Plan && IsWithin(lease.CheckedAt, Fresh))
+        var work = await OpenWork.DescribeAsync(scope);
+        var isKnown = lease?.Keys == keys && lease.Work == work;
+        if (isKnown && lease!.Plan == scope.Plan && IsWithin(lease.CheckedAt, Fresh))
             return lease;
         if (await GenerationPlaces.OfAsync(scope) is not { } places)
             return null;
 
         var now = clock.GetUtcNow();
-        var next = new Lease(scope.Plan, keys, await ShapeAsync(scope, places.Cluster), now, now);
-        var isSame = lease?.Keys == keys && lease.Shape == next.Shape && IsWithin(lease.RaisedAt, Term);
+        var next = new Lease(scope.Plan, keys, work, await ShapeAsync(scope, places.Cluster), now, now);
+        var isSame = isKnown && lease!.Shape == next.Shape && IsWithin(lease.RaisedAt, Term);
         if (isSame && await places.IsMarkedAndOpenAsync())
             return lease! with { Plan = scope.Plan, CheckedAt = now };
 
@@ -114,7 +116,7 @@ internal sealed class Generations(TimeProvider clock) : IGenerations
     }
 
     private sealed record Lease(
-        ClusterPlan Plan, string Keys, string Shape, DateTimeOffset RaisedAt, DateTimeOffset CheckedAt)
+        ClusterPlan Plan, string Keys, string Work, string Shape, DateTimeOffset RaisedAt, DateTimeOffset CheckedAt)
     {
         public DateTimeOffset? BucketFailedAt { get; init; }
     }

@@ -140,6 +140,7 @@ public sealed class RestoreEtcd : ClusterActivity, IPreviewed
             await scope.ChangeAsync([Swap(node.Name, etcd)], async () =>
             {
                 await TakeOutOfServiceAsync(scope, node.Name);
+                await scope.PublishRecordsAsync();
                 await data.SwapAsync();
             });
         }

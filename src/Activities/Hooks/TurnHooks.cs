@@ -34,6 +34,9 @@ internal sealed class TurnHooks(ClusterScope scope, string reason)
         foreach (var node in nodes)
         {
             var claim = held.Find(one => one.Node == node && !one.IsOver) ?? await ClaimAsync(node);
+            if (claim is { Ahead.Count: > 0 })
+                await scope.PublishRecordsAsync();
+
             if (claim is { IsAwaited: true })
                 awaited.Add(claim);
             else if (claim is { Ahead.Count: > 0 })

@@ -105,6 +105,10 @@ internal static class ClaimKinds
     public const string Restarts = "restarts";
     public const string Spares = "spares";
     public const string Hooks = "hooks";
+    public const string Apply = "apply";
+
+    /// <summary>The records are from the middle of a run that this host does not have.</summary>
+    public const string LostRun = "lost-run";
 
     /// <summary>An upgrade, its soak, or its rollback. It stays as the way back.</summary>
     public const string Upgrade = "upgrade";

@@ -21,6 +21,10 @@ internal static class ScopeGenerations
     public static Task CheckRecordsAsync(this ClusterScope scope) =>
         scope.FindService<IGenerations>()?.CheckAsync(scope) ?? Task.CompletedTask;
 
+    /// <summary>For a record that must reach the bucket before its effect, outside of a change's start.</summary>
+    public static Task PublishRecordsAsync(this ClusterScope scope) =>
+        scope.FindService<IGenerations>()?.BeforeChangeAsync(scope) ?? Task.CompletedTask;
+
     public static Task SettleRecordsAsync(this ClusterScope scope) =>
         scope.FindService<IGenerations>()?.SettleAsync(scope) ?? Task.CompletedTask;
 

@@ -164,6 +164,7 @@ internal static class HostServices
         .AddSingleton<UpgradeCheck>()
         .AddSingleton<ClusterStatusReader>()
         .AddSingleton<UnfinishedWork>()
+        .AddSingleton<LostRuns>()
         .AddSingleton<DismissedRuns>()
         .AddSingleton<ClusterWatch>()
         .AddSingleton<RebootSurvey>()

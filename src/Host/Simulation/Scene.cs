@@ -162,6 +162,9 @@ internal sealed record SimulationSetup(CommandLine Program, IReadOnlyList<Workfl
     /// <summary>Called for each line of a history, except for the trials of shrinking.</summary>
     public Action<StoryLine> Report { get; init; } = _ => { };
 
+    /// <summary>Tests plant faults in the host's services.</summary>
+    public Action<IServiceCollection> Plant { get; init; } = _ => { };
+
     /// <summary>A trial that has broken no promise by then is given up.</summary>
     public DateTimeOffset EndsAt { get; init; } = DateTimeOffset.MaxValue;
 

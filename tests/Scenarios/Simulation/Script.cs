@@ -7,6 +7,8 @@ namespace Masterplan.Scenarios.Simulation;
 /// <summary>Histories whose events a test chooses.</summary>
 internal static class Script
 {
+    private static readonly EventKind[] Ends = [OperationEvents.Bootstrap, OperationEvents.Teardown];
+
     /// <summary>
     /// Semicolons separate the episodes. In "upgrade#2 cancel@30", an upgrade with the seed 2 is cancelled
     /// after 30 steps. "@before" precedes the episode, and "@waiting" strikes when its runs wait.
@@ -26,7 +28,14 @@ internal static class Script
             let events = episode.Split(' ').Select(EventOf).ToList()
             select new Episode(quiet.Start, events[0], events[1..]);
 
-        return quiet with { Days = 0, Episodes = [.. planned] };
+        var all = planned.ToList();
+        return quiet with
+        {
+            Days = 0,
+            First = all.Find(one => one.Lead!.Kind == OperationEvents.Bootstrap) ?? quiet.First,
+            Episodes = all.FindAll(one => !Ends.Contains(one.Lead!.Kind)),
+            Teardown = all.Find(one => one.Lead!.Kind == OperationEvents.Teardown) ?? quiet.Teardown,
+        };
     }
 
     /// <summary>
@@ -60,7 +69,9 @@ internal static class Script
 
     private static PlannedEvent EventOf(string text)
     {
-        return new(EventKind.Named(text.Split('#', '@')[0]), NumberAfter('#'), NumberAfter('@'));
+        var name = text.Split('#', '@')[0];
+        var kind = Array.Find(Ends, one => one.Name == name) ?? EventKind.Named(name);
+        return new(kind, NumberAfter('#'), NumberAfter('@'));
 
         int NumberAfter(char mark) => text.Split(mark).ElementAtOrDefault(1)?.Split('@')[0] switch
         {

@@ -27,7 +27,9 @@ internal sealed class LeftoverRule : IHealthRule
         if (masters.Count == 0)
             return condition.Holds();
 
-        var command = $"recover {snapshot.Cluster}";
+        // A recovery finds nothing to do if only the record of their return is missing.
+        var verb = masters.TrueForAll(snapshot.ReadyApiServers.Contains) ? "bootstrap" : "recover";
+        var command = $"{verb} {snapshot.Cluster}";
         var names = string.Join(" and ", masters.Select(name => $"'{name}'"));
         condition = (condition with { Nodes = masters })
             .Fails("A master is out of service", $"A run has left {names} out of service.");

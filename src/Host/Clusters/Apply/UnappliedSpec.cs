@@ -5,7 +5,7 @@ namespace Masterplan.Host.Clusters.Apply;
 /// <summary>An apply that has begun and not succeeded, with the titles of its unfinished parts.</summary>
 internal sealed record UnappliedSpec(string Run, IReadOnlyList<string> Left)
 {
-    private const string Kind = "apply";
+    private const string Kind = ClaimKinds.Apply;
 
     public static UnappliedSpec? Find(ClaimBook claims, string cluster) =>
         claims.Find<UnappliedSpec>(new(cluster, Kind));

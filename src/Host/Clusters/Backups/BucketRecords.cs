@@ -22,6 +22,9 @@ internal sealed class BucketRecords(IServiceProvider services, ClusterRegistry r
     public async Task<string?> MissedAsync(
         WorkflowInstance instance, Action<string> warn, CancellationToken cancellationToken)
     {
+        if (instance.CorrelationId is { } cluster && instance.Does(Duties.ConfigureCluster))
+            services.GetRequiredService<LostRuns>().Forget(cluster);
+
         if (await UpdateAsync(instance, cancellationToken) is { } failure)
             warn($"The bucket lacks the cluster's newest records until the next backup. {failure}");
         return null;

@@ -101,6 +101,8 @@ internal sealed class RecordsFetch(OperationScope scope)
 
         if (await CatchUpAsync(bucket) is { Host: { } saved })
             await Host.RestoreAsync(scope.Cluster, saved, before, _restored, _token);
+        if (isNew || _isUpdated)
+            await NoteLostRunAsync();
 
         return backup;
     }
@@ -147,6 +149,16 @@ internal sealed class RecordsFetch(OperationScope scope)
         _notes.Add(
             "The cluster cannot prove later changes to its spec, your secrets, workflows or backups. "
             + $"Compare it with your newest spec: `masterplan apply {scope.Cluster} --spec FILE --dry-run`.");
+    }
+
+    private async Task NoteLostRunAsync()
+    {
+        var own = await _copies.Records.ReadOwnAsync(scope.Cluster, _token);
+        if (own.ReadGeneration() is not { Digest: null, Current.Number: > 0 })
+            return;
+
+        scope.Get<LostRuns>().Note(scope.Cluster);
+        _notes.Add(LostRuns.Cause);
     }
 
     private async Task<Generation?> FindAheadAsync()

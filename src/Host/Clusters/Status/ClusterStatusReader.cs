@@ -73,7 +73,8 @@ internal sealed class ClusterStatusReader(
         status = status with { Conditions = [.. conditions, .. CareConditions.Of(status)] };
         var halfway = await unfinished.FindAsync(status, plan, cancellationToken);
         var missing = await MissingWorkflows.FindAsync(services, plan.Spec, cancellationToken);
-        return status with { Conditions = [.. status.Conditions, .. halfway, .. missing] };
+        var lost = await services.GetRequiredService<LostRuns>().FindAsync(snapshot, cancellationToken);
+        return status with { Conditions = [.. status.Conditions, .. halfway, .. missing, .. lost] };
     }
 
     private async Task<ClusterStatus> DescribeAsync(ClusterPlan plan, ClusterLook look, CancellationToken cancellationToken)

@@ -43,6 +43,11 @@ internal sealed class Internet(Scene scene)
     public bool HasWorkingBucket =>
         Bucket is { } bucket && !scene.Network.Unreachable.Contains(MemoryNetwork.AddressOf(bucket.Endpoint));
 
+    /// <summary>The bucket was away, and has got no records since. Runs do not wait for it.</summary>
+    public bool MayLackRecords { get; set; }
+
+    public bool HasCurrentBucket => HasWorkingBucket && !MayLackRecords;
+
     public bool IsCloudAway =>
         scene.Network.Unreachable.Contains(MemoryNetwork.AddressOf(scene.World.Description.BaseAddress));
 
@@ -66,11 +71,9 @@ internal sealed class Internet(Scene scene)
             Path.IsPathRooted(address) || address.StartsWith(block, StringComparison.Ordinal) ? null : anywhere;
         _bucket.Written += path =>
         {
-            if (!path.EndsWith("/manifest", StringComparison.Ordinal))
-                return;
-
-            LastRecords = scene.Now;
-            if (_copies.Add(path))
+            if (path.Contains("/records/", StringComparison.Ordinal))
+                (LastRecords, MayLackRecords) = (scene.Now, false);
+            else if (path.EndsWith("/manifest", StringComparison.Ordinal) && _copies.Add(path))
                 LastCopy = scene.Now;
         };
     }

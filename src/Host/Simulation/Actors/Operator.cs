@@ -199,7 +199,6 @@ internal sealed class Operator(Scene scene, Pacer pacer)
     {
         "MASTER" => _known.Lost("master").FirstOrDefault(argument),
         "WORKER" => _known.Lost("worker").FirstOrDefault(argument),
-        "URL" => $"{scene.Internet.Bucket}",
         "FILE" => scene.Terminal.Write(CorrectedSpec(), "corrected.yaml"),
         _ => argument,
     };

@@ -147,6 +147,7 @@ internal sealed class SimulatedHost(Scene scene, string name = "host")
         services.AddLogging(logging => logging.ClearProviders());
         // Nobody reads the metrics.
         services.Remove(services.Single(service => service.ImplementationType == typeof(HostGauges)));
+        scene.Setup.Plant(services);
     }
 
     /// <summary>What an admin does on the first server. A later one gets all of it from the bucket.</summary>

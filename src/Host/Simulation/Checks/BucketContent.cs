@@ -26,7 +26,7 @@ internal sealed partial class BucketContent(Scene scene)
 
     public void Check(IReadOnlyList<NodeState> nodes)
     {
-        if (scene.Internet.Bucket is null || !scene.Host.IsRunning || scene.IsEnding)
+        if (!scene.Internet.HasCurrentBucket || !scene.Host.IsRunning || scene.IsEnding)
             return;
 
         var objects = Copies.Bucket.Objects.Where(one => IsDocument(one.Key) && !Copies.IsForeign(one.Key)).ToList();

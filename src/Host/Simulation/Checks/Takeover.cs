@@ -1,3 +1,4 @@
+using Masterplan.Host.Clusters.Backups;
 using Masterplan.Host.Clusters.Status;
 using Masterplan.Host.Setup;
 
@@ -36,7 +37,7 @@ internal static class Takeover
         if (!scene.Host.IsRunning || await scene.Terminal.StatusAsync() is not { } status)
             return "the host does not know the cluster";
 
-        var open = status.Conditions.FirstOrDefault(one => one is { IsFalse: true, Part: "records" or "workflow" });
+        var open = status.Conditions.FirstOrDefault(one => one is { Key: LostRuns.Key } or { Part: "workflow" });
         if (open is not null)
             return $"the status says: {Story.FirstSentence(open.Cause)}";
 

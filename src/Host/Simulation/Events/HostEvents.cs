@@ -22,7 +22,7 @@ internal static class HostEvents
 
     private static EventKind Kind(string name, Func<Scene, Random, Task<string?>> happen) =>
         new EventKind(name, happen) { NeedsHost = true }.OnlyIf(scene =>
-            scene.Internet is { HasWorkingBucket: true, IsCloudAway: false } && scene.World.Nodes().Count > 0);
+            scene.Internet is { HasCurrentBucket: true, IsCloudAway: false } && scene.World.Nodes().Count > 0);
 
     private static async Task<string?> LoseAsync(Scene scene, Random random)
     {
@@ -85,7 +85,8 @@ internal static class HostEvents
         if (!$"{status.Output} {status.Errors}".Contains(fetch, StringComparison.Ordinal))
             return "The status advises no fetch.";
 
-        var typed = await scene.Terminal.TypeAsync($"{fetch} {scene.Internet.Bucket}");
+        var needsUrl = status.Errors.Contains($"{fetch} URL", StringComparison.Ordinal);
+        var typed = await scene.Terminal.TypeAsync(needsUrl ? $"{fetch} {scene.Internet.Bucket}" : fetch);
         if (typed.ExitCode != 0)
             scene.Break(Promise.Takeover, $"{typed.Shown} was refused: {typed.Refusal}.");
 

@@ -65,6 +65,8 @@ internal static class OutsideEvents
     {
         if (scene.Internet.Bucket is not { } bucket)
             return null;
+
+        scene.Internet.MayLackRecords = true;
         return Cut(scene, "The bucket", bucket.Endpoint, random.Minutes(20, 600));
     }
 

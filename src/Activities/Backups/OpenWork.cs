@@ -1,0 +1,67 @@
+using Masterplan.Activities.Hooks;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+
+namespace Masterplan.Activities.Backups;
+
+/// <summary>
+/// The state of running operations that the cluster does not show.
+/// Runs are lost with their host, so the bucket gets this state before the change that it belongs to.
+/// </summary>
+internal static class OpenWork
+{
+    /// <summary>The other claims only keep runs apart.</summary>
+    private static readonly List<string> Lasting =
+    [
+        ClaimKinds.Upgrade, ClaimKinds.Spares, ClaimKinds.Replicas, ClaimKinds.Apply, ClaimKinds.LostRun,
+    ];
+
+    public static async Task<List<ClaimRow>> ClaimsAsync(
+        ClusterDatabase database, string cluster, CancellationToken token)
+    {
+        var rows = await database.Claims.AsNoTracking()
+            .Where(row => row.Kind == ClaimKinds.Hooks || (row.Cluster == cluster && Lasting.Contains(row.Kind)))
+            .OrderBy(row => row.Kind)
+            .ThenBy(row => row.Subject)
+            .ToListAsync(token);
+        return
+        [
+            .. rows.Where(row => row.Kind != ClaimKinds.Hooks),
+            .. from row in rows
+               where row.Kind == ClaimKinds.Hooks
+               let claim = JsonSerializer.Deserialize<HookClaim>(row.Json)!
+               where claim.Cluster == cluster
+               let json = JsonSerializer.Serialize(AsOwed(claim))
+               select new ClaimRow { Cluster = row.Cluster, Kind = row.Kind, Subject = row.Subject, Json = json },
+        ];
+    }
+
+    /// <summary>The text changes whenever the bucket needs new records.</summary>
+    public static async Task<string> DescribeAsync(ClusterScope scope)
+    {
+        if (scope.Plan.Spec.Backup.Bucket.Length == 0)
+            return "";
+
+        await using var database = await scope.Databases.CreateDbContextAsync(scope.CancellationToken);
+        var claims = await ClaimsAsync(database, scope.Cluster, scope.CancellationToken);
+        var nodes =
+            from row in await scope.NodesAsync()
+            where row.RebootRun is not null || scope.Plan.FindNode(row.Name) is { Role: NodeRole.Master }
+            orderby row.Name
+            select $"{row.Name} {row.HostKey} {row.ConfiguredAt:O} {row.EtcdJoins} {row.Version} {row.RebootRun}";
+        return string.Join('\n', claims.Select(row => row.Json).Concat(nodes));
+    }
+
+    /// <summary>Another host cannot know which first hooks have begun, so it runs all second ones.</summary>
+    private static HookClaim AsOwed(HookClaim claim)
+    {
+        var called = claim.Failed.Append(claim.Call).OfType<HookCall>().Select(call => call.Hook);
+        var owed = claim.Ahead.Reverse().Concat(called).Concat(claim.Owed);
+        return new(claim.Turn, claim.Cluster, claim.Node, claim.Reason)
+        {
+            Run = claim.Run,
+            Owed = [.. owed.Where(hook => hook.Has(HookPhase.After)).DistinctBy(hook => hook.Name)],
+        };
+    }
+}
