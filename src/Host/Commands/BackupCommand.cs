@@ -78,6 +78,7 @@ internal static class BackupCommand
     private static async Task AwaitEndsAsync(ParseResult parsed, IReadOnlyList<string> runs, CancellationToken token)
     {
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Works, CloudNeed.Always, token);
+        host.Begin();
         foreach (var run in runs)
         {
             while (!(await host.GetAsync<RunDetail>($"api/runs/{run}", token)).Run.IsOver)
