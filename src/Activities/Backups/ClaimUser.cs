@@ -55,8 +55,7 @@ internal sealed class ClaimUser(JsonObject pod)
     private async Task<string?> RunCommandAsync(INode node, BoundClaim claim, CancellationToken token)
     {
         var (name, container) = (pod.String("metadata.name"), ContainerFor(claim));
-        var status = pod.Fields("status.containerStatuses|initContainerStatuses")
-            .FirstOrDefault(one => one.String("name") == container);
+        var status = StatusOf(container);
         if (status.Field("state.running") is null)
             return $"Pod '{name}' has no running container '{container}' for the command.";
 
@@ -73,6 +72,10 @@ internal sealed class ClaimUser(JsonObject pod)
         return $"The command in pod '{name}' failed with {error[..Math.Min(error.Length, LongestError)]}.";
     }
 
+    private JsonNode? StatusOf(string container) => pod
+        .Fields("status.containerStatuses|initContainerStatuses")
+        .FirstOrDefault(one => one.String("name") == container);
+
     private string ContainerFor(BoundClaim claim)
     {
         if (claim.Entry!.Container is { Length: > 0 } named)
@@ -80,9 +83,13 @@ internal sealed class ClaimUser(JsonObject pod)
 
         var volume = pod.Fields("spec.volumes")
             .First(one => one.String("persistentVolumeClaim.claimName") == claim.Name);
+        var sidecars = pod.Fields("spec.initContainers")
+            .Where(one => one.String("restartPolicy") == "Always");
         return pod.Fields("spec.containers")
+            .Concat(sidecars)
             .OrderByDescending(one =>
                 one.Strings("volumeMounts|volumeDevices.name").Contains(volume.String("name")))
+            .ThenBy(one => StatusOf(one.String("name")).Field("state.running") is null)
             .First()
             .String("name");
     }

@@ -50,7 +50,9 @@ internal static class DiskData
         if (isSystemAgent)
             return [];
 
-        var mounts = (pod.Spec?.Containers ?? []).SelectMany(container => container.VolumeMounts ?? []).ToLookup(mount => mount.Name);
+        var mounts = pod.ContainersWithSidecars()
+            .SelectMany(container => container.VolumeMounts ?? [])
+            .ToLookup(mount => mount.Name);
         return
             from volume in pod.Spec?.Volumes ?? []
             where volume.HostPath is { } folder && MayHoldData(folder.Path)

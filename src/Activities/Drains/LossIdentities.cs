@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using k8s.Models;
+using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Workloads;
 
@@ -35,7 +36,7 @@ internal sealed class LossIdentities
                 NamespaceProperty = pod.Namespace(),
                 OwnerReferences = pod.Metadata.OwnerReferences,
             },
-            Spec = new() { Volumes = pod.Spec.Volumes, Containers = pod.Spec.Containers },
+            Spec = new() { Volumes = pod.Spec.Volumes, Containers = [.. pod.ContainersWithSidecars()] },
         };
 
         var ofDrain = DrainPlan.Losses([pod]).Zip(DrainPlan.Losses([anyReplica]));

@@ -80,7 +80,7 @@ internal static class ClusterObjects
 
     private static bool IsOutOfMemory(JsonObject pod)
     {
-        var containers = pod["status"]?["containerStatuses"] as JsonArray ?? [];
+        var containers = pod.Fields("status.containerStatuses|initContainerStatuses");
         return containers.Any(container => $"{container?["lastState"]?["terminated"]?["reason"]}" == "OOMKilled");
     }
 

@@ -74,7 +74,7 @@ internal sealed record LiveReplicas(WorkloadId Id, JsonObject Controller)
     }
 
     private static bool HasJustCrashed(V1Pod pod, DateTimeOffset now) =>
-        (pod.Status.ContainerStatuses ?? []).Any(container =>
+        pod.StatusesWithSidecars().Any(container =>
             container.LastState?.Terminated is not null
             && now.UtcDateTime - container.State?.Running?.StartedAt < Probation);
 }

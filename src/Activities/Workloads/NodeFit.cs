@@ -58,7 +58,7 @@ internal static class NodeFit
     /// <summary>Whether two such pods cannot share a node.</summary>
     private static bool NeedsOwnNode(V1Pod pod)
     {
-        var ports = (pod.Spec.Containers ?? []).SelectMany(container => container.Ports ?? []);
+        var ports = pod.ContainersWithSidecars().SelectMany(container => container.Ports ?? []);
         var terms = pod.Spec.Affinity?.PodAntiAffinity?.RequiredDuringSchedulingIgnoredDuringExecution ?? [];
 
         return ports.Any(port => port.HostPort > 0)

@@ -40,7 +40,7 @@ internal sealed class PlacedPod(WorkloadId owner, V1Pod pod)
 
     /// <summary>It would not be ready on another node either.</summary>
     public bool IsFailing =>
-        pod.Status?.ContainerStatuses?.Any(one => Failures.Contains(one.State?.Waiting?.Reason)) == true;
+        pod.StatusesWithSidecars().Any(one => Failures.Contains(one.State?.Waiting?.Reason));
 
     /// <summary>A template only names its class, which may preempt every other pod.</summary>
     public int Priority =>
@@ -63,10 +63,7 @@ internal sealed class PlacedPod(WorkloadId owner, V1Pod pod)
     public Dictionary<string, decimal> Requests => field ??= SumRequests();
 
     /// <summary>With the sidecars.</summary>
-    private IEnumerable<V1Container> Lasting =>
-        (pod.Spec.InitContainers ?? [])
-            .Where(one => one.RestartPolicy == "Always")
-            .Concat(pod.Spec.Containers ?? []);
+    private IEnumerable<V1Container> Lasting => pod.ContainersWithSidecars();
 
     /// <summary>Null if the template cannot be read. The API server reports that.</summary>
     public static V1Pod? FromTemplate(WorkloadId id, JsonNode? template)

@@ -246,6 +246,37 @@ public sealed class VolumeBackupTests
         (await SnapshotsAsync(stage)).ShouldHaveSingleItem();
     }
 
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task The_command_runs_in_the_sidecar_that_has_the_volume()
+    {
+        const string Job = """
+            apiVersion: batch/v1
+            kind: Job
+            metadata: {name: report}
+            spec:
+              template:
+                spec:
+                  restartPolicy: Never
+                  initContainers:
+                  - {name: store, image: db, restartPolicy: Always, volumeMounts: [{name: data, mountPath: /d}]}
+                  containers:
+                  - {name: bystander, image: tool, command: [sleep, "1"]}
+                  - {name: work, image: tool, command: [sleep, "900"]}
+                  volumes: [{name: data, persistentVolumeClaim: {claimName: notes}}]
+            """;
+        await using var stage = await WithDatabaseAsync();
+        var manifest = stage.Write($"{BarePod.Split("---")[0]}---\n{Job}");
+        await stage.KubectlSucceedsAsync($"apply -n shop -f {manifest}");
+        await stage.UntilAsync(async () =>
+            (await stage.KubectlAsync("get", "pods", "-n", "shop")).Output.Contains("2/3"));
+
+        var backup = await stage.SucceedAsync("backup demo");
+
+        backup.Texts("warnings").ShouldNotContain(warning => warning.Contains("unprepared"));
+        await stage.KubectlSucceedsAsync("wait --for=condition=Complete job/report -n shop");
+    }
+
     private static async Task<Stage> WithDatabaseAsync()
     {
         var stage = new Stage();

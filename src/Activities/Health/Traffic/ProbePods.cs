@@ -96,7 +96,7 @@ internal static class ProbePods
     private static async Task<string> WhyNotAsync(ClusterScope scope, KubernetesApi api, V1Pod pod)
     {
         var errors = await SandboxErrorsAsync(scope, api, [pod]);
-        var container = pod.Status?.ContainerStatuses?.FirstOrDefault(one => one.State?.Waiting is not null);
+        var container = pod.StatusesWithSidecars().FirstOrDefault(one => one.State?.Waiting is not null);
         var error = errors.Values.FirstOrDefault() ?? container?.State?.Waiting?.Message;
         var waiting = $"A new pod has not started on '{pod.Spec.NodeName}' yet";
         return string.IsNullOrEmpty(error) ? waiting : $"{waiting}: {error}";

@@ -93,10 +93,17 @@ public static partial class Checks
     {
         if (!spec.Items("containers").Any())
             throw ApiException.Invalid(type.Kind, value.Name(), $"{path}.containers", "Required value");
-        foreach (var container in spec.Items("containers").Where(c => c.Text("image") is not { Length: > 0 }))
-            throw ApiException.Invalid(type.Kind, value.Name(), $"{path}.containers[{container.Text("name")}].image", "Required value");
+        foreach (var list in (string[])["containers", "initContainers"])
+        {
+            if (spec.Items(list).FirstOrDefault(c => c.Text("image") is not { Length: > 0 }) is not { } bare)
+                continue;
+
+            var image = $"{path}.{list}[{bare.Text("name")}].image";
+            throw ApiException.Invalid(type.Kind, value.Name(), image, "Required value");
+        }
 
         var amounts = spec.Items("containers")
+            .Concat(spec.Items("initContainers"))
             .SelectMany(one => one.Map("resources", "requests").Concat(one.Map("resources", "limits")));
         if (amounts.Any(amount => amount.Value.Length > 0 && !Quantity().IsMatch(amount.Value)))
             throw ApiException.BadRequest($"quantities must match the regular expression '{Quantity()}'");

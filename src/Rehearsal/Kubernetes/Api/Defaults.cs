@@ -92,7 +92,7 @@ public static class Defaults
         spec["schedulerName"] ??= "default-scheduler";
         spec["terminationGracePeriodSeconds"] ??= 30;
         spec["securityContext"] ??= new JsonObject();
-        foreach (var container in spec.Items("containers"))
+        foreach (var container in spec.Items("containers").Concat(spec.Items("initContainers")))
             container["imagePullPolicy"] ??= IsLatest(container.Text("image") ?? "")
                 ? "Always"
                 : "IfNotPresent";

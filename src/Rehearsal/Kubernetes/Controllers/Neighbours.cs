@@ -37,7 +37,7 @@ internal sealed class Neighbours(ApiCluster cluster, JsonObject pod)
     {
         var field = pod.Flag("spec", "hostNetwork") ? "containerPort" : "hostPort";
         return
-            from port in pod.Items("spec", "containers").SelectMany(container => container.Items("ports"))
+            from port in pod.Containers().SelectMany(container => container.Items("ports"))
             let number = port.Number(field) ?? 0
             where number > 0
             select (number, port.Text("protocol") ?? "TCP");
@@ -46,7 +46,7 @@ internal sealed class Neighbours(ApiCluster cluster, JsonObject pod)
     private static decimal Amount(string? quantity) =>
         quantity is null ? 0 : new ResourceQuantity(quantity).ToDecimal();
 
-    private static decimal Request(JsonObject pod, string resource) => pod.Items("spec", "containers")
+    private static decimal Request(JsonObject pod, string resource) => pod.Containers()
         .Select(container => container["resources"])
         .Sum(amounts => Amount(amounts.Text("requests", resource) ?? amounts.Text("limits", resource)));
 

@@ -44,9 +44,9 @@ public static class Metrics
 
     private static IEnumerable<(string Container, double Millicores, double Mebibytes)> Usage(ApiCluster cluster, JsonObject pod)
     {
-        var running = pod.Items("status", "containerStatuses").Where(c => c.At("state", "running") is not null).Select(c => c.Text("name"))
+        var running = pod.ContainerStatuses().Where(c => c.At("state", "running") is not null).Select(c => c.Text("name"))
             .ToHashSet();
-        foreach (var container in pod.Items("spec", "containers").Where(c => running.Contains(c.Text("name"))))
+        foreach (var container in pod.Containers().Where(c => running.Contains(c.Text("name"))))
         {
             var share = 0.4 + (0.4 * cluster.World.Faults.Roll("usage", $"{pod.Uid()}/{container.Text("name")}", cluster.World.Now.Minute));
             var (cpu, memory) = (container.Text("resources", "requests", "cpu"), container.Text("resources", "requests", "memory"));

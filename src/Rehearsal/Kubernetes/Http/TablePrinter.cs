@@ -85,7 +85,7 @@ public static class Columns
     {
         if (pod.IsEnding())
             return "Terminating";
-        var waiting = pod.Items("status", "containerStatuses")
+        var waiting = pod.ContainerStatuses()
             .Select(c => c.Text("state", "waiting", "reason") ?? c.Text("state", "terminated", "reason"))
             .FirstOrDefault(r => r is not null);
         return waiting ?? pod.Text("status", "reason") ?? pod.Text("status", "phase") ?? "Unknown";
@@ -121,8 +121,8 @@ public static class Columns
 
     private static string Ready(JsonObject pod)
     {
-        var statuses = pod.Items("status", "containerStatuses").ToList();
-        return $"{statuses.Count(c => c.Flag("ready"))}/{pod.Items("spec", "containers").Count()}";
+        var statuses = pod.ContainerStatuses().ToList();
+        return $"{statuses.Count(c => c.Flag("ready"))}/{pod.Containers().Count()}";
     }
 
     private static string Hosts(JsonObject ingress) =>
@@ -134,7 +134,7 @@ public static class Columns
     private static string Replicas(JsonObject set) => $"{Count(set, "readyReplicas")}/{set.Number("spec", "replicas") ?? 1}";
 
     private static string Restarts(JsonObject pod) =>
-        pod.Items("status", "containerStatuses").Sum(c => c.Number("restartCount") ?? 0).ToString();
+        pod.ContainerStatuses().Sum(c => c.Number("restartCount") ?? 0).ToString();
 
     private static string Selector(JsonObject set) =>
         string.Join(',', set.Map("spec", "template", "spec", "nodeSelector").Select(s => $"{s.Key}={s.Value}")) is { Length: > 0 } selector
