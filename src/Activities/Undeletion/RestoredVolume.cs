@@ -12,25 +12,30 @@ namespace Masterplan.Activities.Undeletion;
 internal sealed class RestoredVolume(
     ClusterScope scope, SavedObject claim, SavedObject original, BackupSnapshot snapshot, List<Volume> inCloud)
 {
+    /// <summary>
+    /// Kubernetes binds the claim with this capacity, so the kubelet grows the file system at its mount.
+    /// Exoscale's driver does not do that by itself.
+    /// </summary>
+    private const string SizeOfFileSystem = "volume.alpha.kubernetes.io/pre-resize-capacity";
+
     public string Name { get; } = NameFor(scope, claim);
 
-    /// <summary>
-    /// Only the new volume shows the size of its snapshot. Until it exists, the backup's capacity is the upper bound,
-    /// because volumes never shrink.
-    /// </summary>
-    public long Gib => inCloud.Find(one => one.Name == Name && HasSize(one))?.Size ?? SavedGib;
+    /// <summary>The size of the largest volume that the claim has had since the backup.</summary>
+    public long GrownGib { get; init; }
+
+    public long Gib =>
+        inCloud.Find(one => one.Name == Name && HasSize(one))?.Size ?? Math.Max(SavedGib, GrownGib);
 
     public SavedObject Claim => claim.BoundTo(PersistentVolume(Guid.Empty));
 
     private string ClaimId => $"{claim.Namespace}/{claim.Name}";
 
-    private long SavedGib
+    private long SavedGib => GibOf(original.Content);
+
+    public static long GibOf(JsonObject volume)
     {
-        get
-        {
-            var bytes = new ResourceQuantity(original.Content.String("spec.capacity.storage")).ToDecimal();
-            return (long)Math.Ceiling(bytes / (1L << 30));
-        }
+        var bytes = new ResourceQuantity(volume.String("spec.capacity.storage")).ToDecimal();
+        return (long)Math.Ceiling(bytes / (1L << 30));
     }
 
     /// <summary>Each attempt of a step finds the same name. It has the form of the driver's names.</summary>
@@ -82,7 +87,7 @@ internal sealed class RestoredVolume(
     private Change Order => Change.Of(Verbs.Restore, Subjects.ClaimVolume, ClaimId, detail: snapshot.Backup);
 
     private Task<Exoscale.Operations.Operation> OrderAsync() =>
-        scope.Cloud.BlockStorage.CreateFromSnapshotAsync(Name, snapshot.InCloud.Id, scope.CancellationToken);
+        scope.Cloud.BlockStorage.CreateAsync(Name, (int)Gib, snapshot.InCloud.Id, scope.CancellationToken);
 
     private async Task ReserveAsync(KubernetesApi api, Guid id)
     {
@@ -120,6 +125,13 @@ internal sealed class RestoredVolume(
         metadata.Remove("managedFields");
         volume["spec"]!["capacity"]!["storage"] = $"{Gib}Gi";
         volume["spec"]!["csi"]!["volumeHandle"] = $"{scope.Plan.Spec.Zone}/{id}";
+
+        // A snapshot of an earlier backup may have any smaller size.
+        var filled = snapshot.Backup == claim.Backup ? SavedGib : 1;
+        var annotations = (metadata["annotations"] ??= new JsonObject()).AsObject();
+        if (filled < Gib)
+            annotations[SizeOfFileSystem] = $"{filled}Gi";
+
         return volume;
     }
 }

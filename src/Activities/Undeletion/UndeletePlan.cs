@@ -164,7 +164,10 @@ internal sealed class UndeletePlan
 
     private async Task RestoreAsync(SavedObject claim, SavedObject volume, BackupSnapshot snapshot, VolumeSources sources)
     {
-        var restored = new RestoredVolume(_scope, claim, volume, snapshot, sources.InCloud);
+        var restored = new RestoredVolume(_scope, claim, volume, snapshot, sources.InCloud)
+        {
+            GrownGib = sources.LargestGib(claim, snapshot),
+        };
         Restored.Add(restored);
         if (!_outdated.TryGetValue(claim, out var live) || HasVolume(live))
             Missing.Add(restored.Claim);

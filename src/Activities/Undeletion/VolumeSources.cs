@@ -48,6 +48,18 @@ internal sealed record VolumeSources(
             ?? usable.Find(snapshot => string.CompareOrdinal(snapshot.Backup, volume!.Backup) < 0);
     }
 
+    /// <summary>Of the snapshot's volume, and of the claim's present or kept ones.</summary>
+    public long LargestGib(SavedObject claim, BackupSnapshot snapshot)
+    {
+        var held = InCluster.Where(one => ClaimFate.HolderOf(one) == $"{claim.Namespace}/{claim.Name}").ToList();
+        var ids = held.Select(BoundClaim.CloudIdOf).Append(snapshot.Volume);
+        return InCloud.IntersectBy(ids, volume => volume.Id)
+            .Select(volume => volume.Size)
+            .Concat(held.Select(RestoredVolume.GibOf))
+            .DefaultIfEmpty()
+            .Max();
+    }
+
     /// <summary>Null if the account has room for these volumes.</summary>
     public async Task<string?> ShortageAsync(ClusterScope scope, List<RestoredVolume> restored)
     {

@@ -77,9 +77,11 @@ public sealed class VolumeBackupTests
         (await stage.RunPlainAsync("status", "demo")).Output.ShouldMatch($"{newer}.*before its revert is kept,");
     }
 
-    [Fact]
+    [Theory]
     [Trait("Length", "long")]
-    public async Task A_claim_that_has_grown_since_its_last_snapshot_gets_the_size_of_the_new_volume()
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_claim_that_has_grown_since_its_last_snapshot_keeps_its_size(bool hasLaterBackup)
     {
         await using var stage = await WithDatabaseAsync();
         var volume = await VolumeAsync(stage);
@@ -90,13 +92,16 @@ public sealed class VolumeBackupTests
         await stage.KubectlSucceedsAsync($"wait --for=jsonpath={{.spec.capacity.storage}}=20Gi pv/{volume}");
         await stage.KubectlSucceedsAsync("scale statefulset database -n shop --replicas=1");
         await stage.InjectAsync(FaultNames.StorageQuota);
-        await stage.RunAsync("backup", "demo");
+        if (hasLaterBackup)
+            await stage.RunAsync("backup", "demo");
         await stage.InjectAsync();
 
         await stage.SucceedAsync($"{Revert} {Claim}");
 
-        (await ReadAsync(stage, $"pv {await VolumeAsync(stage)}", "spec.capacity.storage")).ShouldBe("10Gi");
-        (await ReadAsync(stage, $"pvc {Claim} -n shop", "spec.resources.requests.storage")).ShouldBe("10Gi");
+        var restored = $"pv {await VolumeAsync(stage)}";
+        (await ReadAsync(stage, restored, "spec.capacity.storage")).ShouldBe("20Gi");
+        (await ReadAsync(stage, restored, "metadata.annotations")).ShouldContain("pre-resize-capacity");
+        (await ReadAsync(stage, $"pvc {Claim} -n shop", "spec.resources.requests.storage")).ShouldBe("20Gi");
     }
 
     [Fact]
