@@ -20,7 +20,7 @@ public sealed class RestartAgents : ClusterActivity, IPreviewed
         var isAnyQueued = false;
         try
         {
-            return await scope.OnEachAsync(scope.NamedOrAll(Node, scope.Plan.AllNodes), AdvanceAsync);
+            return await scope.OnEachAsync(scope.NamedOrAll(Node, await ExistingAsync(scope)), AdvanceAsync);
         }
         finally
         {
@@ -54,6 +54,16 @@ public sealed class RestartAgents : ClusterActivity, IPreviewed
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
+
+    /// <summary>The address of a deleted worker may belong to another machine by now.</summary>
+    private static async Task<IEnumerable<PlannedNode>> ExistingAsync(ClusterScope scope)
+    {
+        var listed = await scope.Cloud.Instances.ListAsync(cancellationToken: scope.CancellationToken);
+        var ids = listed.Where(instance => !instance.IsLeaving).Select(instance => $"{instance.Id}");
+        var held = await scope.HeldAsync();
+        var names = held.IntersectBy(ids, entry => entry.ResourceId).Select(entry => entry.Name);
+        return scope.Plan.Masters.Concat(scope.Plan.Workers.IntersectBy(names, worker => worker.Name));
+    }
 
     /// <summary>
     /// After the loss of all masters, flanneld would not start. It restarts when it gets their new addresses.

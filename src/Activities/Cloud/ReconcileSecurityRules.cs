@@ -1,3 +1,4 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
@@ -16,8 +17,17 @@ public sealed class ReconcileSecurityRules : CloudActivity, IPreviewed
         Options = new[] { "master", "worker" })]
     public Input<string> Role { get; set; } = default!;
 
-    protected override Task<CloudStep> NextAsync(ClusterScope scope) =>
-        AdvanceAsync(scope, SecurityGroupLookup.Planned(scope.Plan, scope.Context.Get(Role)));
+    protected override async Task<CloudStep> NextAsync(ClusterScope scope)
+    {
+        var planned = SecurityGroupLookup.Planned(scope.Plan, scope.Context.Get(Role));
+
+        // Without its group, no master is left. The restore within a recovery creates both.
+        var restores = (await scope.FootprintAsync()).Does(Duties.RestoreData);
+        if (restores && await SecurityGroupLookup.FindAsync(scope, planned.Name) is null)
+            return CloudStep.Settled;
+
+        return await AdvanceAsync(scope, planned);
+    }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 

@@ -201,7 +201,7 @@ internal static class Exercises
             Hazards = [.. EtcdHazards.AtStart, HeldLock, BadChange.OfAllWorkers],
             IsRepeatable = false,
         },
-        new("a restore", [WorkflowIds.Restore, "restore-control-plane"], RestoreAsync)
+        new("a restore", [WorkflowIds.Restore, "restore-masters", "restore-control-plane"], RestoreAsync)
         {
             Masters = 3,
             PrepareAsync = Command("backup NAME"),
