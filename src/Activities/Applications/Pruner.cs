@@ -1,4 +1,5 @@
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 using Masterplan.Activities.Workloads;
 
@@ -79,7 +80,10 @@ internal sealed class Pruner(ClusterScope scope, ClusterObjects objects, Owners 
         FutureCluster.Of(scope)?.NoteDeleted(found.Key.Id());
         await DependentData.PreviewAsync(scope, objects.Api, found);
         var losses = found.Key.HoldsData() ? scope.Preview?.DurableLosses : scope.Preview?.Losses;
-        losses?.Enqueue($"{found.Key} of {inventory.Title} is deleted{contents}.");
+        var loss = $"{found.Key} of {inventory.Title} is deleted{contents}.";
+        losses?.Enqueue(loss);
+        if (found.Key.HoldsData())
+            await new DataLoss($"Delete {found.Key}", loss).ConfirmAsync(scope);
         if (found.Live!["metadata"]!["deletionTimestamp"] is null)
         {
             // Without the policy, the pods of a Job would stay.

@@ -19,6 +19,9 @@ public sealed record Approval
     /// <summary>The workflow instance that waits. It may be a child of the run.</summary>
     public required string Instance { get; init; }
 
+    /// <summary>The id of a step that asks before a loss of data. Null for 'Wait for approval'.</summary>
+    public string? Step { get; init; }
+
     public required string Subject { get; init; }
 
     public required string Plan { get; init; }

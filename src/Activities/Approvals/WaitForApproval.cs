@@ -73,11 +73,11 @@ public sealed class WaitForApproval : NamedClusterActivity, ISucceedsInPreview, 
 
     void ISucceedsInPreview.Succeed(ActivityExecutionContext context) => context.Set(Decision, Approval.Approved);
 
-    private static string Advice(Approval approval) =>
+    internal static string Advice(Approval approval) =>
         $"`masterplan approvals approve {approval.Id}` or `masterplan approvals reject {approval.Id}` decides, "
         + $"until {approval.ExpiresAt.UtcDateTime:yyyy-MM-dd HH:mm} UTC.";
 
-    private static async Task AnnounceAsync(ActivityExecutionContext context, Approval approval, CancellationToken cancellationToken)
+    internal static async Task AnnounceAsync(ActivityExecutionContext context, Approval approval, CancellationToken cancellationToken)
     {
         const string Announced = "Announced";
         if (context.GetProperty<string>(Announced) == approval.Id)

@@ -26,6 +26,12 @@ public sealed class ChooseBackup : ClusterActivity, IPreviewed
         var backups = scope.Context.GetRequiredService<EtcdBackups>();
         var id = scope.Context.Get(Backup) ?? "";
         var backup = await backups.FindAsync(scope.Cluster, id, scope.CancellationToken);
+
+        // Only a restore needs a revision. It has no lock yet, so backups and repairs continue while it asks.
+        var source = id == EtcdBackups.Latest ? $"its newest backup, now {backup.Id}" : $"backup {id}";
+        if (Revision is not null)
+            await DataLoss.OfEtcd(scope, source).ConfirmAsync(scope);
+
         scope.Context.Set(Chosen, backup.Id);
 
         // No cluster makes 10,000 writes a second for years, and each restore begins higher than the one before.

@@ -21,6 +21,8 @@ public sealed class RestoreEtcd : ClusterActivity, IPreviewed
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
+        await DataLoss.OfEtcd(scope, "the staged backup").ConfirmAsync(scope);
+
         var masters = scope.NamedOrAll(Node, scope.Plan.Masters);
         if (HoldCancel(scope) is { } holding)
             return holding;

@@ -14,7 +14,8 @@ internal static class DiskData
         ["/dev/", "/etc/", "/lib/", "/proc/", "/run/", "/sys/", "/usr/", "/var/lib/kubelet/", "/var/log/", "/var/run/"];
 
     /// <summary>One sentence for each volume and folder.</summary>
-    public static async Task<List<string>> LossesAsync(KubernetesApi api, string name, CancellationToken cancellationToken)
+    public static async Task<List<string>> LossesAsync(
+        KubernetesApi api, string name, bool withFolders, CancellationToken cancellationToken)
     {
         if (await api.NodeAsync(name, cancellationToken) is not { } node)
             return [];
@@ -26,7 +27,8 @@ internal static class DiskData
             .Select(volume => KubernetesJson.Deserialize<V1PersistentVolume>(volume.ToJsonString()))
             .Where(volume => IsOn(node, volume, pods));
 
-        return [.. local.Select(volume => LossOf(volume, name)), .. pods.SelectMany(LossesOf)];
+        var folders = withFolders ? pods.SelectMany(LossesOf) : [];
+        return [.. local.Select(volume => LossOf(volume, name)), .. folders];
     }
 
     private static bool IsOn(V1Node node, V1PersistentVolume volume, IEnumerable<V1Pod> pods)

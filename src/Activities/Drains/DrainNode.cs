@@ -28,6 +28,10 @@ public sealed class DrainNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrupt
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
+        var forGood = scope.Context.Get(ForGood);
+        if (forGood)
+            await ConfirmLossesAsync(scope, name);
+
         // A drained master is rebooted or deleted next.
         if (await LastApiServer.ObstacleAsync(scope, name) is { } needed)
             return needed;
@@ -36,7 +40,6 @@ public sealed class DrainNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrupt
         if (await DrainAdmission.WaitAsync(scope, name) is { } limited)
             return limited;
 
-        var forGood = scope.Context.Get(ForGood);
         var api = await scope.AnyApiServerAsync();
         var node = forGood
             ? await api.NodeAsync(name, scope.CancellationToken)
@@ -47,6 +50,19 @@ public sealed class DrainNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrupt
         return await NodeDrain.AdvanceAsync(scope, api, node, forGood) ?? Progress.Done;
     }
 
+    private static async Task ConfirmLossesAsync(ClusterScope scope, string node)
+    {
+        const string Confirmed = "LossesConfirmed";
+        if (scope.Context.GetProperty<bool>(Confirmed) || await scope.FindApiServerAsync() is not { } api)
+            return;
+
+        var losses = await DiskData.LossesAsync(api, node, withFolders: false, scope.CancellationToken);
+        var loss = new DataLoss($"Delete the local volumes of '{node}'", string.Join(' ', losses));
+        if (losses.Count > 0)
+            await loss.ConfirmAsync(scope);
+        scope.Context.SetProperty(Confirmed, true);
+    }
+
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
         var name = NodeOf(scope);
@@ -55,7 +71,7 @@ public sealed class DrainNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrupt
         if (!scope.Context.Get(ForGood) || await scope.FindApiServerAsync() is not { } api)
             return;
 
-        foreach (var loss in await DiskData.LossesAsync(api, name, scope.CancellationToken))
+        foreach (var loss in await DiskData.LossesAsync(api, name, withFolders: true, scope.CancellationToken))
             scope.Preview!.DurableLosses.Enqueue(loss);
     }
 }

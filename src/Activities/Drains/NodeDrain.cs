@@ -151,7 +151,9 @@ internal static class NodeDrain
         if (context.GetProperty<string>(FoundProperty) is not null)
             return null;
 
-        var losses = forGood ? await DiskData.LossesAsync(api, node, scope.CancellationToken) : [];
+        var losses = forGood
+            ? await DiskData.LossesAsync(api, node, withFolders: true, scope.CancellationToken)
+            : [];
         losses.AddRange(DrainPlan.Losses(pods));
         context.SetProperty(FoundProperty, JsonSerializer.Serialize(pods.Select(Identity)));
         if (losses.Count == 0)

@@ -26,7 +26,10 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
     protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node)
     {
         if (scope.Context.Get(ForTeardown))
+        {
             Protection.Guard(scope.Plan.Spec, "A teardown");
+            await DataLoss.OfTeardown(scope).ConfirmAsync(scope);
+        }
 
         // The ledger's instance counts under any name.
         if (await CloudResources.InstancesAsync(scope, node.Name) is [var ours, ..])

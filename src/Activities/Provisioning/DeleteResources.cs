@@ -35,12 +35,15 @@ public sealed class DeleteResources : CloudActivity, IPreviewed
         Description = "Deletes only what the cluster's plan no longer has.")]
     public Input<bool> OnlyUnplanned { get; set; } = new(false);
 
-    protected override Task<CloudStep> NextAsync(ClusterScope scope)
+    protected override async Task<CloudStep> NextAsync(ClusterScope scope)
     {
         var (kind, onlyUnplanned) = (scope.Context.Get(Kind) ?? "", scope.Context.Get(OnlyUnplanned));
         if (!onlyUnplanned)
             Protection.Guard(scope.Plan.Spec, $"The deletion of every {kind}");
-        return AdvanceAsync(scope, kind, onlyUnplanned);
+        if (!onlyUnplanned || kind is ResourceKinds.Volume or ResourceKinds.VolumeSnapshot)
+            await DataLoss.OfTeardown(scope).ConfirmAsync(scope);
+
+        return await AdvanceAsync(scope, kind, onlyUnplanned);
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);

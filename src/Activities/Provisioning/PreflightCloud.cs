@@ -316,6 +316,7 @@ public sealed class PreflightCloud : ClusterActivity, IPreviewed
             throw LostMasters.Refusal(scope.Cluster, $"{which}: {string.Join(", ", lost)}.", areAllLost);
         }
 
+        await DataLoss.OfEtcd(scope, "an empty etcd").ConfirmAsync(scope);
         if (scope.Preview is { } preview)
             preview.Losses.Enqueue(
                 "The cluster starts empty, without its objects. Its backups are kept until the teardown.");

@@ -20,6 +20,9 @@ public sealed record OperationRequest(string Operation, string Cluster, JsonObje
     /// <summary>Otherwise, it has the rights of an operator.</summary>
     internal bool IsAdmin { get; init; }
 
+    /// <summary>No person has seen its losses.</summary>
+    internal bool IsUnconfirmed { get; init; }
+
     /// <summary>The step that asks. If its operation has failed, a retry of the step starts a new run.</summary>
     internal (string Instance, string Execution)? Step { get; init; }
 }

@@ -45,6 +45,9 @@ public sealed class ReviveMasters : CloudActivity, IPreviewed
 
         await survey.RequireWitnessAsync(damage);
         damage = damage.AfterStarts();
+        if (damage.NeedsRestore)
+            await DataLoss.OfEtcd(scope, "the newest data of its masters or backups").ConfirmAsync(scope);
+
         scope.Context.Set(Lost, damage.Lost);
         scope.Context.Set(Dead, damage.With(MasterState.Silent));
         scope.Context.Set(Survivors, damage.With(MasterState.Alive));

@@ -145,7 +145,7 @@ public abstract partial class DurableActivity : Activity
         }
         catch (NotYetException waiting)
         {
-            return (Progress.NotYet(waiting.Message), null);
+            return (waiting.Progress, null);
         }
         catch (Exception exception) when (Transience.IsTransient(exception))
         {
@@ -162,7 +162,9 @@ public abstract partial class DurableActivity : Activity
             : state with { Failures = state.Failures + 1, Waits = 0, Last = last };
         var delay = progress?.Delay ?? PauseOf(context, state);
         var deadline = ReadingTurn.DeadlineOf(context, context.Get(Deadline), state.Failures);
-        var isExpired = HasDeadline && state.Spent - state.ItemBeganAt + delay > deadline;
+        var isExpired = HasDeadline
+            && progress is not { IsUnlimited: true }
+            && state.Spent - state.ItemBeganAt + delay > deadline;
         state = await DiagnoseAsync(context, state, isExpired);
         if (isExpired)
             return await ExpireAsync(context, state.Shown, deadline, failure, context.CancellationToken);
@@ -224,7 +226,10 @@ public abstract partial class DurableActivity : Activity
 }
 
 /// <summary>Makes the step wait, from code that cannot return <see cref="Progress"/>.</summary>
-internal sealed class NotYetException(string waiting) : MasterplanException(waiting, isTransient: true);
+internal sealed class NotYetException(string waiting) : MasterplanException(waiting, isTransient: true)
+{
+    public Progress Progress { get; init; } = Progress.NotYet(waiting);
+}
 
 public sealed class NotInTimeException(string message, Exception? inner = null)
     : MasterplanException(message, isTransient: false, inner, exitCode: 9);
@@ -282,6 +287,9 @@ public sealed record Progress(bool IsDone, string Waiting = "", TimeSpan? Delay 
 
     /// <summary>The wait may end only when somebody runs the command that it names.</summary>
     internal bool NeedsCommand { get; init; }
+
+    /// <summary>The step's deadline does not end this wait.</summary>
+    internal bool IsUnlimited { get; init; }
 
     /// <summary>Done, with a bad verdict.</summary>
     internal static Progress No(BadOutcome outcome) => Done with { BadOutcome = outcome };

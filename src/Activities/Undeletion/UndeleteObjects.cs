@@ -68,6 +68,13 @@ public sealed class UndeleteObjects : ClusterActivity, IPreviewed
         if (plan is { Terminating: { } terminating, Swaps: [] })
             return Progress.NotYet($"{terminating} is still being deleted");
 
+        if (plan.Swaps.Count > 0)
+        {
+            var claims = string.Join(", ", plan.Swaps.Select(swap => swap.Claim));
+            var loss = new DataLoss("Revert claims", $"These lose their changes since the backup: {claims}.");
+            await loss.ConfirmAsync(scope);
+        }
+
         var restoring = await CloudActivity.ConvergeAsync(
             scope, () => RestoredVolume.AdvanceAsync(scope, api, plan.Restored));
         if (!restoring.IsDone)

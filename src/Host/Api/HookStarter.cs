@@ -30,6 +30,7 @@ internal sealed class HookStarter(IServiceProvider services, IWorkflowInstances 
         var (hook, phase, key) = claim.Call!;
         var request = await new HookRequests(services, token).PrepareAsync(claim, hook, phase);
         request.Input[MarkKey] = new Dictionary<string, object?> { ["run"] = claim.Run };
+        request.Input[UsersRuns.UnconfirmedKey] = true;
         try
         {
             var run = await Get<IWorkflowRuntime>().StartAsync(request with { IdempotencyKey = key }, token);

@@ -1,12 +1,15 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Claims;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Clusters.Plans;
 using Masterplan.Host.Clusters.Schedules;
 using Masterplan.Host.Clusters.Steering;
 using Masterplan.Host.Clusters.Triggers;
+using Masterplan.Host.Elsa.Definitions;
 using Masterplan.Runtime.Activities.Scheduling;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
@@ -41,6 +44,33 @@ internal sealed class TriggerStarter(IServiceProvider services, ClusterChecks ch
             throw new ConfigurationException($"The spec of cluster '{spec.Name}'", faults);
     }
 
+    public async Task<List<string>> WarningsAsync(
+        ClusterSpec spec, ClusterSpec? current, CancellationToken cancellationToken)
+    {
+        if (spec.Triggers.Count == 0)
+            return [];
+
+        var published = await Get<IWorkflowDefinitions>().ListAsync(VersionOptions.Published, cancellationToken);
+        var calls = new WorkflowCalls(published.Select(workflow => workflow.Document));
+        var known = (current?.Triggers ?? []).Select(trigger => trigger.Workflow).ToHashSet();
+        return
+        [
+            .. from trigger in spec.Triggers
+               let id = published.FirstOrDefault(one => IsNamed(one, trigger))?.DefinitionId ?? trigger.Workflow
+               where Operation.All.Any(one => IsWorthWarning(one, trigger) && calls.Reaches(id, one.Id))
+               select $"triggers: Nobody confirms the losses of '{trigger.Name}', "
+                   + "so its run waits for an approval before it gives up data.",
+        ];
+
+        static bool IsNamed(WorkflowDefinition workflow, TriggerSpec trigger) =>
+            string.Equals(workflow.Name, trigger.Workflow, StringComparison.OrdinalIgnoreCase);
+
+        // The other operations rarely give up data, so only the plan that adds their trigger says it.
+        bool IsWorthWarning(Operation operation, TriggerSpec trigger) =>
+            operation.Footprint.Reach is Reach.Alone or Reach.Final
+            || (operation.Consent != Consent.None && !known.Contains(trigger.Workflow));
+    }
+
     public async Task<OperationStart> StartAsync(
         ClusterTrigger trigger, Occurrence? occurrence, CancellationToken cancellationToken)
     {
@@ -49,7 +79,7 @@ internal sealed class TriggerStarter(IServiceProvider services, ClusterChecks ch
         if (Operation.Find(trigger.Spec.Workflow) is { } operation)
         {
             var inputs = InputsOf(operation, trigger.Spec, occurrence);
-            var request = new OperationRequest(operation.Id, cluster, inputs, key, caller);
+            var request = new OperationRequest(operation.Id, cluster, inputs, key, caller) { IsUnconfirmed = true };
             return await Get<IOperations>().StartAsync(request, cancellationToken);
         }
 
@@ -101,6 +131,7 @@ internal sealed class TriggerStarter(IServiceProvider services, ClusterChecks ch
         var declared = OwnInputs.Of(workflow).Select(input => $"{input["name"]}");
         var values = OwnInputs.Read(workflow, cluster, TextsOf(trigger, occurrence, declared));
         var input = RuntimeJson.Deserialize<Dictionary<string, object?>>(values.ToJsonString())!;
+        input[UsersRuns.UnconfirmedKey] = true;
         if (occurrence is not null)
             input[ScheduleFiring.InputKey] = new ScheduleFiring(occurrence.At, audit.Now, IsLate: false);
 

@@ -153,6 +153,7 @@ internal static class HostServices
         .AddSingleton<ClusterRuns>()
         .AddSingleton<ClusterChecks>()
         .AddSingleton<UsersRuns>()
+        .AddSingleton<ILossApprovals, LossApprovals>()
         .AddSingleton<IUsersRuns>(provider => provider.GetRequiredService<UsersRuns>())
         .AddSingleton<ActiveRuns>()
         .AddSingleton<IClusterRuns>(provider => provider.GetRequiredService<ActiveRuns>())

@@ -63,7 +63,8 @@ internal sealed class ApprovalDesk(ApprovalBook book, IWorkflowInstances instanc
         }
 
         // The step also ends when it finds its approval void.
-        await runtime.TriggerBookmarkAsync(Approval.BookmarkOf(id), cancellationToken: CancellationToken.None);
+        foreach (var wait in await WaitsAsync(approval, CancellationToken.None))
+            await runtime.TriggerBookmarkAsync(wait.Id, cancellationToken: CancellationToken.None);
         if (line.DecidedBy == person && line.Status.Equals(decision, StringComparison.OrdinalIgnoreCase))
             return line;
 
@@ -89,14 +90,28 @@ internal sealed class ApprovalDesk(ApprovalBook book, IWorkflowInstances instanc
         return approvals.FirstOrDefault(one => one.Id == id) ?? throw new ApprovalNotFoundException(id);
     }
 
+    private async Task<IEnumerable<Bookmark>> WaitsAsync(Approval approval, CancellationToken token) =>
+        from bookmark in await instances.BookmarksAsync(approval.Instance, token)
+        where bookmark.Id == Approval.BookmarkOf(approval.Id) || bookmark.ActivityId == approval.Step
+        select bookmark;
+
+    /// <summary>A step that asks before a loss has no bookmark during its attempts.</summary>
+    private async Task<bool> IsAwaitedAsync(Approval approval, CancellationToken token)
+    {
+        if (approval.Step is null)
+            return (await WaitsAsync(approval, token)).Any();
+
+        var steps = await instances.ExecutionsAsync(approval.Instance, null, isCompleted: false, token);
+        return steps.Any(step => step.ActivityId == approval.Step);
+    }
+
     private async Task<ApprovalLine> DescribeAsync(Approval approval, CancellationToken cancellationToken)
     {
         var line = ApprovalLine.Of(approval);
         if (!line.IsOpen)
             return line;
 
-        var bookmarks = await instances.BookmarksAsync(approval.Instance, cancellationToken);
-        if (!bookmarks.Any(bookmark => bookmark.Id == Approval.BookmarkOf(approval.Id)))
+        if (!await IsAwaitedAsync(approval, cancellationToken))
             return line with { Status = ApprovalLine.Withdrawn, Reason = "Its run no longer waits for it." };
 
         if (await book.WhyVoidAsync(approval, cancellationToken) is { } why)

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Approvals;
 using Masterplan.Activities.Claims;
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Records;
@@ -27,15 +28,20 @@ internal sealed class ActiveRuns(
     private static readonly TimeSpan Quiet = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// Oldest first, with the runs that schedules dispatched, and without soaks. Users' runs come last.
+    /// Oldest first, with the runs that schedules dispatched, without soaks and asking runs. Users' runs come last.
     /// Without a cluster, those of all, but not users' runs.
     /// </summary>
     public async Task<IReadOnlyList<WorkflowInstance>> ListAsync(string? cluster, CancellationToken cancellationToken)
     {
         var runs = await UnfinishedAsync(cluster, ClusterWorkflows.Ids, cancellationToken);
         var ofUsers = cluster is null ? [] : await usersRuns.ListAsync(cluster, cancellationToken);
-        return [.. runs.Where(run => !IsSoaking(run)), .. ofUsers];
+        var asking = await AskingAsync(runs, cancellationToken);
+        return [.. runs.Except(asking).Where(run => !IsSoaking(run)), .. ofUsers];
     }
+
+    /// <summary>A restore or teardown that waits for its approval before its first change blocks nothing.</summary>
+    public async Task<List<WorkflowInstance>> AskingAsync(string cluster, CancellationToken token) =>
+        await AskingAsync(await UnfinishedAsync(cluster, ClusterWorkflows.Ids, token), token);
 
     public async Task<string?> FindSoakingAsync(string cluster, CancellationToken cancellationToken)
     {
@@ -165,7 +171,26 @@ internal sealed class ActiveRuns(
         };
     }
 
-    private async Task<IEnumerable<WorkflowInstance>> UnfinishedAsync(
+    private async Task<List<WorkflowInstance>> AskingAsync(
+        IEnumerable<WorkflowInstance> runs, CancellationToken token)
+    {
+        var asking = new List<WorkflowInstance>();
+        foreach (var run in runs)
+        {
+            if (ClusterWorkflows.FootprintOf(run.DefinitionId).Reach is not (Reach.Alone or Reach.Final))
+                continue;
+
+            var all = await services.GetRequiredService<ApprovalBook>().ListAsync(run.CorrelationId, token);
+            var asks = all.Any(one => one is { Step: not null, Decision: null } && one.Instance == run.Id);
+            var locks = services.GetRequiredService<DisruptionLock>();
+            if (asks && !await locks.IsHeldByAsync(run.Id, token))
+                asking.Add(run);
+        }
+
+        return asking;
+    }
+
+    private async Task<List<WorkflowInstance>> UnfinishedAsync(
         string? cluster, IReadOnlyList<string> workflows, CancellationToken cancellationToken)
     {
         var filter = new InstanceFilter
@@ -178,7 +203,7 @@ internal sealed class ActiveRuns(
         };
 
         var page = await instances.ListAsync(filter, cancellationToken);
-        return page.Items.Where(run => run.CorrelationId is not null);
+        return [.. page.Items.Where(run => run.CorrelationId is not null)];
     }
 
     private async Task<bool> RenewsEveryNodeAsync(CancellationToken cancellationToken)

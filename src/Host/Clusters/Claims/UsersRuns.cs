@@ -25,6 +25,9 @@ internal sealed class UsersRuns(
     IServiceProvider services, IWorkflowInstances instances, DisruptionLock disruptionLock, ClaimBook claims)
     : IUsersRuns
 {
+    /// <summary>An input of the runs that triggers and hooks start, directly or through a step.</summary>
+    public const string UnconfirmedKey = "StartedUnconfirmed";
+
     private const int MostKept = 2_000;
 
     /// <summary>Every attempt of every step reports its cluster.</summary>
@@ -93,6 +96,24 @@ internal sealed class UsersRuns(
         }
 
         return true;
+    }
+
+    /// <summary>Whether no person has started it. The spec itself allows repairs and autoscaling.</summary>
+    public async Task<bool> IsUnconfirmedAsync(string instance, CancellationToken token)
+    {
+        var line = await WithAncestorsAsync(instance, token);
+        var root = line[^1];
+        if (root.Input.ContainsKey(UnconfirmedKey))
+            return true;
+        if (IsScheduled(root))
+            return !line.Exists(run => run.Does(Duties.RepairWorkers));
+
+        // Commands start an operation through its HTTP endpoint.
+        if (root.Input.ContainsKey(HttpRequestData.InputKey))
+            return Operation.Find(root.DefinitionId) is null;
+
+        var steps = await instances.ExecutionsAsync(root.Id, null, isCompleted: true, token);
+        return steps.Any(step => step.ActivityType is "Elsa.Event");
     }
 
     /// <summary>The unfinished runs that have worked on a cluster, or on any, once for each.</summary>

@@ -9,6 +9,7 @@ using Masterplan.Activities.Specs;
 using Masterplan.Host.Clusters.Bootstrap;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Clusters.Steering;
+using Masterplan.Host.Clusters.Triggers;
 using Masterplan.Host.Setup;
 
 namespace Masterplan.Host.Clusters.Plans;
@@ -20,6 +21,7 @@ internal sealed class BootstrapPreviews(
     IKubernetesClients kubernetes,
     IWorkflowWalk walk,
     ClusterChecks checks,
+    ITriggerStarter triggers,
     RunPreviews previews)
 {
     private const string Incomparable =
@@ -70,6 +72,7 @@ internal sealed class BootstrapPreviews(
                 .. problems,
                 .. after.Warnings(),
                 .. SpecWarnings.Of(plan.Spec),
+                .. await triggers.WarningsAsync(plan.Spec, current, cancellationToken),
                 .. UpdateWarnings(current, plan.Spec),
                 .. Warnings(plan, found.Replaced, policies),
             ],

@@ -184,8 +184,10 @@ internal sealed class ClusterRuns(
         if (await active.FindSoakingAsync(cluster, cancellationToken) is not null)
             tolerated = tolerated.Append(WorkflowIds.Upgrade);
 
+        var asking = await active.AskingAsync(cluster, cancellationToken);
         var excluded = ClusterWorkflows.Ids
             .Where(other => ClusterWorkflows.Excludes(definitionId, other))
+            .Except(asking.Select(run => run.DefinitionId))
             .Except(tolerated);
         return [.. excluded, .. Operation.Find(definitionId)!.AlsoExcludes];
     }

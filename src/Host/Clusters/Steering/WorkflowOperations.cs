@@ -1,6 +1,7 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Claims;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Clusters.Runs;
 using Masterplan.Runtime.Authoring;
@@ -15,6 +16,7 @@ internal sealed class WorkflowOperations(
     IWorkflowInstances instances,
     IRunHistory history,
     ClusterRuns runs,
+    UsersRuns usersRuns,
     AuditLog audit)
     : IOperations
 {
@@ -34,7 +36,8 @@ internal sealed class WorkflowOperations(
         if (request.Step is var (instance, execution))
         {
             var key = await StartedOperations.CurrentKeyAsync(instances, instance, execution, cancellationToken);
-            request = request with { Key = key };
+            var isUnconfirmed = await usersRuns.IsUnconfirmedAsync(instance, cancellationToken);
+            request = request with { Key = key, IsUnconfirmed = isUnconfirmed };
         }
 
         var earlier = await instances.ListAsync(new() { IdempotencyKey = request.Key }, cancellationToken);
@@ -82,6 +85,9 @@ internal sealed class WorkflowOperations(
         OperationRequest request, RunInput input, CancellationToken cancellationToken)
     {
         await runs.CheckAsync(request.Operation, input, request.IsAdmin, cancellationToken);
+
+        if (request.IsUnconfirmed)
+            input.Values[UsersRuns.UnconfirmedKey] = true;
 
         var start = new StartRequest(request.Operation)
         {

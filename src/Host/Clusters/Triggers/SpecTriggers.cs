@@ -24,6 +24,9 @@ internal interface ITriggerStarter
     /// <summary>Refuses new and changed triggers whose workflows would not start.</summary>
     Task CheckAsync(ClusterSpec spec, ClusterSpec? current, CancellationToken cancellationToken);
 
+    /// <summary>For the spec's plan: the triggers whose runs may wait for an approval.</summary>
+    Task<List<string>> WarningsAsync(ClusterSpec spec, ClusterSpec? current, CancellationToken cancellationToken);
+
     /// <summary>An occurrence starts one run, however often it is passed. A person passes none.</summary>
     Task<OperationStart> StartAsync(
         ClusterTrigger trigger, Occurrence? occurrence, CancellationToken cancellationToken);

@@ -15,6 +15,8 @@ internal sealed class WorkflowCalls(IEnumerable<JsonObject> documents)
     public static bool Starts(JsonObject document, string id) =>
         CallsOf(document).Any(call => call.Target == id && !call.IsEmbedded);
 
+    public bool Reaches(string from, string to) => FindWay(from, to, seen: []) is not null;
+
     public IEnumerable<string> WarningsFor(string id)
     {
         foreach (var call in CallsOf(_byId.GetValueOrDefault(id)))

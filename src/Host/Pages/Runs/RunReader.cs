@@ -1,5 +1,6 @@
 using Masterplan.Activities.Records;
 using Masterplan.Host.Clusters.Approvals;
+using Masterplan.Host.Clusters.Claims;
 using Masterplan.Host.Clusters.Runbooks;
 using Masterplan.Host.Clusters.Runs;
 using Masterplan.Runtime.Activities;
@@ -16,7 +17,11 @@ namespace Masterplan.Host.Pages.Runs;
 internal sealed record RunView(NamedRun Run, RunDetail Detail, RunTree Tree, DateTimeOffset Now)
 {
     /// <summary>The host adds these to a run's inputs. A request's headers may also contain secrets.</summary>
-    private static readonly string[] NotGiven = [HttpRequestData.InputKey, ScheduleFiring.InputKey, CannedResults.InputKey, "Run"];
+    private static readonly string[] NotGiven =
+    [
+        HttpRequestData.InputKey, ScheduleFiring.InputKey, CannedResults.InputKey,
+        UsersRuns.UnconfirmedKey, "Run",
+    ];
 
     public required RunOrigin Origin { get; init; }
 

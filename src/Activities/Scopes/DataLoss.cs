@@ -1,0 +1,29 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+
+namespace Masterplan.Activities.Scopes;
+
+/// <summary>The host knows whether a person has started a run. An Elsa server does not.</summary>
+internal interface ILossApprovals
+{
+    /// <summary>Throws <see cref="NotYetException"/> while a person has to decide. A no ends the run.</summary>
+    Task RequireAsync(ClusterScope scope, DataLoss loss);
+}
+
+/// <summary>An operation asks once for each subject, however many of its steps cause the loss.</summary>
+internal sealed record DataLoss(string Subject, string Text)
+{
+    public static DataLoss OfEtcd(ClusterScope scope, string source) => new(
+        $"Replace the data of cluster '{scope.Cluster}'",
+        $"The cluster continues with {source}. Later changes are lost.");
+
+    public static DataLoss OfTeardown(ClusterScope scope) => new(
+        $"Tear down cluster '{scope.Cluster}'",
+        "Its machines and cloud resources are deleted. This cannot be undone.");
+
+    /// <summary>The step that gives up the data calls this, so no drawing can leave it out.</summary>
+    public Task ConfirmAsync(ClusterScope scope) =>
+        scope is { IsInStep: true, Preview: null } && scope.FindService<ILossApprovals>() is { } approvals
+            ? approvals.RequireAsync(scope, this)
+            : Task.CompletedTask;
+}

@@ -1,0 +1,115 @@
+using Masterplan.Activities.Approvals;
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Authoring.Verdicts;
+
+namespace Masterplan.Host.Clusters.Claims;
+
+/// <summary>Asks a person before a run that nobody has confirmed gives up data.</summary>
+internal sealed class LossApprovals(
+    IServiceProvider services, UsersRuns runs, ActiveRuns active, ApprovalBook book, TimeProvider clock)
+    : ILossApprovals
+{
+    private const string WaitsProperty = "WaitsForApproval";
+
+    private static readonly TimeSpan Expiry = TimeSpan.FromDays(1);
+
+    /// <summary>A decision wakes the step. Meanwhile, the need for the loss may end.</summary>
+    private static readonly TimeSpan Pause = TimeSpan.FromMinutes(5);
+
+    public async Task RequireAsync(ClusterScope scope, DataLoss loss)
+    {
+        var (context, token) = (scope.Context, scope.CancellationToken);
+        if (!await runs.IsUnconfirmedAsync(context.WorkflowExecutionContext.Id, token))
+            return;
+
+        var approval = await FindOrAskAsync(scope, loss);
+        if (approval.Decision is null && await book.WhyVoidAsync(approval, token) is { } why)
+            approval = await book.VoidAsync(approval, why, token);
+
+        if (approval.Decision is null)
+        {
+            await WaitForApproval.AnnounceAsync(context, approval, token);
+            var question = $"{approval.Subject}: {WaitForApproval.Advice(approval)}";
+            throw Wait(context, Progress.UntilCommand(question, scope.Tempo.ToCloud(Pause)));
+        }
+
+        var person = approval.DecidedBy is null ? "" : $" by {approval.DecidedBy}";
+        var decision = $"{approval.Decision}{person}. {approval.Reason}".TrimEnd();
+        if (approval.Decision != Approval.Approved)
+        {
+            context.MakeFaultFinal();
+            throw new UnhandledOutcomeException(approval.Decision, decision);
+        }
+
+        if (context.GetProperty<bool>(WaitsProperty))
+            await ContinueAsync(scope, decision);
+    }
+
+    private static NotYetException Wait(ActivityExecutionContext context, Progress progress)
+    {
+        context.SetProperty(WaitsProperty, true);
+        DurableActivity.RenewDeadline(context);
+        return new(progress.Waiting) { Progress = progress with { IsUnlimited = true } };
+    }
+
+    /// <summary>Other runs may have started while the question was open.</summary>
+    private async Task ContinueAsync(ClusterScope scope, string decision)
+    {
+        var work = await active.ReadAsync(scope.Cluster, scope.CancellationToken);
+        if (work.Situation.Find(scope.Run) is { Footprint.Reach: Reach.Alone or Reach.Final } own
+            && work.Without([own.Id]).Ask(own.Workflow).Refusal is { } refusal)
+            throw Wait(scope.Context, Progress.NotYet(refusal));
+
+        scope.Context.SetProperty(WaitsProperty, false);
+        scope.Context.AddExecutionLogEntry("Decided", decision);
+        DurableActivity.RenewDeadline(scope.Context);
+    }
+
+    /// <summary>Outside an operation, each execution of a step asks for itself.</summary>
+    private async Task<Approval> FindOrAskAsync(ClusterScope scope, DataLoss loss)
+    {
+        var (context, token) = (scope.Context, scope.CancellationToken);
+        var line = await runs.WithAncestorsAsync(context.WorkflowExecutionContext.Id, token);
+        var operation = line.FindLast(run => Operation.Ids.Contains(run.DefinitionId));
+        var asker = operation?.Id ?? $"{line[0].Id}/{context.Id}";
+        var id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(asker + loss.Subject)))[..8];
+        if (await book.FindAsync(scope.Cluster, id, token) is { } known)
+            return known;
+
+        var approval = new Approval
+        {
+            Id = id,
+            Cluster = scope.Cluster,
+            Run = scope.Run,
+            Instance = line[0].Id,
+            Step = scope.Step,
+            Subject = loss.Subject,
+            Plan = loss.Text,
+            Consequences = operation is null ? [] : await LossesAsync(operation, token),
+            OnRejection = "A rejection stops the run.",
+            ClusterState = await book.StateOfAsync(scope.Cluster, token),
+            AskedAt = clock.GetUtcNow(),
+            ExpiresAt = clock.GetUtcNow() + Expiry,
+        };
+        return await book.AddAsync(approval, token);
+    }
+
+    /// <summary>The operation's command shows the same sentences.</summary>
+    private async Task<IReadOnlyList<string>> LossesAsync(WorkflowInstance run, CancellationToken token)
+    {
+        try
+        {
+            return await Operation.Find(run.DefinitionId)!.LossesAsync(new(services, RunInput.Of(run), token));
+        }
+        catch (Exception fault) when (ClusterFaults.IsOfOneCluster(fault, token))
+        {
+            return [$"Further losses are not known: {fault.Message}"];
+        }
+    }
+}
