@@ -212,7 +212,7 @@ public sealed class EtcdBackups(IDbContextFactory<ClusterDatabase> databases, IS
 
     private static string KeptBefore(string cluster) => $"clusters/{cluster}/backups-kept-before";
 
-    private static EtcdBackup BackupOf(BackupRow row)
+    internal static EtcdBackup BackupOf(BackupRow row)
     {
         var snapshots = JsonSerializer.Deserialize<IReadOnlyList<EtcdSnapshot>>(row.Snapshots!)!;
         return new(row.Cluster, row.Id, row.Run, row.TakenAt, row.Version, row.IsBeforeRestore, snapshots);

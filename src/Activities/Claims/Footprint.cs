@@ -82,6 +82,9 @@ internal enum Duties
 
     /// <summary>It runs operations as its parts.</summary>
     ApplySpec = 2048,
+
+    /// <summary>Its start demands an admin for that.</summary>
+    ReadOtherBackups = 4096,
 }
 
 internal enum Priority

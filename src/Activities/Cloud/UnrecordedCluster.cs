@@ -44,7 +44,7 @@ internal static class UnrecordedCluster
     private static async Task<List<string>> ZonesAsync(
         IClouds clouds, ClusterPlan plan, CancellationToken token)
     {
-        var zones = await clouds.Zone(new ClusterSpec().Zone).Zones.ListAsync(token);
+        var zones = await clouds.Zone(KnownZones.FirstToAsk(plan.Spec)).Zones.ListAsync(token);
         var (own, all) = (plan.Spec.Zone, zones.Select(zone => zone.Name).ToList());
         if (!all.Contains(own))
             return [];

@@ -39,7 +39,8 @@ internal sealed class ClusterCopy(ClusterScope scope, Sandbox sandbox, long size
         : throw new ConfigurationException("The step's version", "", $"'{text}' is not a version; write it as v1.37.1.");
 
     /// <summary>The size is that of the snapshot. The image is pulled first: that may take longer than a silent copy lives.</summary>
-    public static async Task<ClusterCopy> OpenAsync(ClusterScope scope, long size, KubernetesVersion? other = null)
+    public static async Task<ClusterCopy> OpenAsync(
+        ClusterScope scope, long size, KubernetesVersion? other = null, IReadOnlyList<EncryptionKey>? keys = null)
     {
         var (node, memory) = await scope.Service<CopyPlaces>().TakeAsync(scope, size);
         var sandbox = new Sandbox(node, scope.Run, memory, scope.Clock, scope.CancellationToken);
@@ -51,7 +52,8 @@ internal sealed class ClusterCopy(ClusterScope scope, Sandbox sandbox, long size
             if (other is { } version)
                 await node.PullAsync(Images.Component(StaticPods.ApiServer, version), scope.CancellationToken);
             await sandbox.OpenAsync();
-            await node.UploadAsync(CopyFlags.Files(scope.Secrets.EncryptionKeys(scope.Cluster)), scope.CancellationToken);
+            keys ??= scope.Secrets.EncryptionKeys(scope.Cluster);
+            await node.UploadAsync(CopyFlags.Files(keys), scope.CancellationToken);
             return copy;
         }
         catch

@@ -167,8 +167,7 @@ public sealed class PlanChecks(IClouds clouds, ResourceLedger ledger)
 {
     public async Task CheckAsync(ClusterPlan plan, CancellationToken cancellationToken = default)
     {
-        // An unknown zone has no address to ask.
-        var known = new ClusterSpec().Zone;
+        var known = KnownZones.FirstToAsk(plan.Spec);
         var zones = await clouds.Zone(known).Zones.ListAsync(cancellationToken);
         var cloud = clouds.Zone(zones.Any(zone => zone.Name == plan.Spec.Zone) ? plan.Spec.Zone : known);
         var held = await ledger.ListAsync(plan.Name, cancellationToken);

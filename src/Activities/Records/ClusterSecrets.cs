@@ -56,6 +56,12 @@ public sealed partial class ClusterSecrets(ISecretStore store, CertificateFactor
     /// <summary>The first key encrypts.</summary>
     public IReadOnlyList<EncryptionKey> EncryptionKeys(string cluster) => GetOrCreate(cluster, Encryption, EncryptionKey.First);
 
+    internal static IReadOnlyList<EncryptionKey> EncryptionKeysAmong(
+        IReadOnlyDictionary<string, byte[]> secrets, string cluster) =>
+        secrets.TryGetValue(NameOf(cluster, Encryption), out var keys)
+            ? Deserialize<IReadOnlyList<EncryptionKey>>(keys)
+            : throw new SecretException($"The records of cluster '{cluster}' lack its encryption keys.");
+
     public void SaveEncryptionKeys(string cluster, IReadOnlyList<EncryptionKey> keys) => Save(cluster, Encryption, keys);
 
     public SshKey SshKey(string cluster) => GetOrCreate(cluster, Ssh, () => Records.SshKey.Create($"masterplan@{cluster}"));

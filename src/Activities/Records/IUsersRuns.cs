@@ -9,6 +9,9 @@ internal interface IUsersRuns
     /// <summary>Throws for a general step in a run that an endpoint without authorization has started.</summary>
     Task AdmitAsync(string instance, Type step, CancellationToken cancellationToken);
 
+    /// <summary>No start has checked the input of a child.</summary>
+    Task<bool> IsChildAsync(string instance, CancellationToken cancellationToken);
+
     /// <summary>Whether a schedule or a finding started it, and its workflow makes no exception.</summary>
     Task<bool> ObeysFreezesAsync(string instance, CancellationToken cancellationToken);
 }

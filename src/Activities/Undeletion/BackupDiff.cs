@@ -1,5 +1,4 @@
 using Masterplan.Activities.Drills;
-using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
 
@@ -25,10 +24,11 @@ internal sealed class BackupDiff(string backup) : ICopyVisitor
     public static async Task<IReadOnlyList<ObjectDifference>> ReadAsync(ClusterScope scope, string id)
     {
         var token = scope.CancellationToken;
-        var backup = await scope.Service<EtcdBackups>().FindAsync(scope.Cluster, id, token);
+        using var origin = new StoredOrigin(scope, scope.Plan);
+        var open = await origin.OpenAsync(id);
         var api = await scope.AnyApiServerAsync();
-        var diff = new BackupDiff(backup.Id);
-        var reading = await scope.Service<BackupReader>().VisitAsync(scope, backup, diff);
+        var diff = new BackupDiff(open.Backup.Id);
+        var reading = await scope.Service<BackupReader>().VisitAsync(scope, open, diff);
 
         var resources = reading.Resources.ToList();
         await foreach (var definition in api.PagesAsync(CopyReader.Definitions.PathIn(null), token))

@@ -1,7 +1,9 @@
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Drills;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Undeletion;
@@ -27,6 +29,21 @@ internal sealed class SavedObjects
     /// </summary>
     public List<SavedObject> Related { get; } = [];
 
+    /// <summary>Null unless another cluster has taken a backup. It may have had the same name.</summary>
+    public ClusterPlan? OtherCluster { get; private set; }
+
+    public void NoteSource(OpenBackup open, ClusterPlan target)
+    {
+        Backups.Add(open.Backup.Id);
+        if ((open.Owner.Name, open.Owner.CreatedAt) == (target.Name, target.CreatedAt))
+            return;
+
+        OtherCluster ??= open.Owner;
+        var (saved, running) = (open.Backup.Version, target.Spec.Kubernetes.Version);
+        if (KubernetesVersion.Parse(saved).Minor > KubernetesVersion.Parse(running).Minor)
+            Unreadable.Add($"This cluster runs {running}, and drops the kinds and fields that only {saved} knows.");
+    }
+
     public void NoteUnreadable(Reading reading, EtcdBackup backup) =>
         Unreadable.AddRange(reading.Objects.Values
             .Where(one => one.Unreadable is not null)
@@ -34,7 +51,7 @@ internal sealed class SavedObjects
 }
 
 /// <summary>Reads backups through the API server of a drill. The check, the plan and the run of a request share one reading.</summary>
-internal sealed class BackupReader(IServiceProvider services, EtcdBackups backups, TimeProvider clock)
+internal sealed class BackupReader(IServiceProvider services, TimeProvider clock)
 {
     private static readonly TimeSpan Kept = TimeSpan.FromMinutes(15);
 
@@ -44,10 +61,10 @@ internal sealed class BackupReader(IServiceProvider services, EtcdBackups backup
     public async Task<SavedObjects> FindAsync(ClusterScope scope, UndeleteRequest request, string? from = null)
     {
         var candidates = await CandidatesAsync(scope, request);
-        if (candidates.Any(backup => backup.Id == from))
-            candidates = [.. candidates.SkipWhile(backup => backup.Id != from)];
+        if (from is not null && candidates.Contains(from))
+            candidates = [.. candidates.SkipWhile(id => id != from)];
 
-        var first = candidates[0].Id;
+        var first = candidates[0];
         if (_recent is { } recent && recent.Answers(scope.Cluster, request, first) && clock.GetUtcNow() - recent.At < Kept)
             return recent.Saved;
 
@@ -58,15 +75,15 @@ internal sealed class BackupReader(IServiceProvider services, EtcdBackups backup
 
     public void Forget() => _recent = null;
 
-    public async Task<Reading> VisitAsync(ClusterScope scope, EtcdBackup backup, ICopyVisitor visitor)
+    public async Task<Reading> VisitAsync(ClusterScope scope, OpenBackup open, ICopyVisitor visitor)
     {
         // A copy needs an owner, and a plan needs a real copy.
         if (scope.Run.Length == 0)
             scope = new(services, $"reading-{Surroundings.Current.NewId():N}", scope.Plan, scope.CancellationToken);
 
         var etcd = EtcdCluster.Kubernetes;
-        await using var copy = await ClusterCopy.OpenAsync(scope, backup.Of(etcd).Size);
-        await copy.RestoreAsync(backup, etcd, part => Task.FromResult(backups.Read(backup, etcd, part)));
+        await using var copy = await ClusterCopy.OpenAsync(scope, open.Backup.Of(etcd).Size, keys: open.Keys);
+        await copy.RestoreAsync(open.Backup, etcd, open.ReadPartAsync);
         var reading = await copy.ReadAsync(version: null, ReadingDepth.Content, visitor);
         return reading.Failure is { } failure ? throw new DrillException(failure) : reading;
     }
@@ -74,15 +91,17 @@ internal sealed class BackupReader(IServiceProvider services, EtcdBackups backup
     public static ConfigurationException Refusal(ClusterScope scope, IEnumerable<ConfigurationFault> faults) =>
         new($"The undelete in cluster '{scope.Cluster}'", [.. faults]);
 
-    private async Task<IReadOnlyList<EtcdBackup>> CandidatesAsync(ClusterScope scope, UndeleteRequest request)
+    private static async Task<List<string>> CandidatesAsync(ClusterScope scope, UndeleteRequest request)
     {
         var faults = request.Faults().ToList();
-        var candidates = await backups.ListAsync(scope.Cluster, scope.CancellationToken);
+        if (request.FaultsOfSource(scope.Cluster).ToList() is [_, ..] ofSource)
+            throw Refusal(scope, [.. faults, .. ofSource]);
+
+        List<string> candidates = [];
         try
         {
-            var id = request.Backup.Length > 0 ? request.Backup : EtcdBackups.Latest;
-            if (request.Backup.Length > 0 || candidates.Count == 0)
-                candidates = [await backups.FindAsync(scope.Cluster, id, scope.CancellationToken)];
+            using var origin = await IBackupOrigin.OfAsync(scope, request);
+            candidates = await origin.ListAsync(request.Backup);
         }
         catch (ConfigurationException unknown)
         {
@@ -92,28 +111,47 @@ internal sealed class BackupReader(IServiceProvider services, EtcdBackups backup
         return faults.Count == 0 ? candidates : throw Refusal(scope, faults);
     }
 
-    private async Task<SavedObjects> SearchAsync(ClusterScope scope, UndeleteRequest request, IReadOnlyList<EtcdBackup> candidates)
+    /// <summary>Null for a damaged or newer backup, which must not hide the older ones.</summary>
+    private async Task<OpenBackup?> TryVisitAsync(
+        ClusterScope scope, IBackupOrigin origin, Selection selection, SavedObjects saved)
     {
+        try
+        {
+            var open = await origin.OpenAsync(selection.Backup);
+            saved.NoteUnreadable(await VisitAsync(scope, open, selection), open.Backup);
+            return open;
+        }
+        catch (MasterplanException fault) when (fault is SecretException or NewerCopyException)
+        {
+            saved.Unreadable.Add($"Backup {selection.Backup} cannot be read: {fault.Message}");
+            return null;
+        }
+    }
+
+    private async Task<SavedObjects> SearchAsync(ClusterScope scope, UndeleteRequest request, List<string> candidates)
+    {
+        using var origin = await IBackupOrigin.OfAsync(scope, request);
         var (saved, lacking) = (new SavedObjects(), request.Names.ToList());
         SavedObjects? onlyNamespace = null;
-        foreach (var backup in candidates)
+        foreach (var id in candidates)
         {
-            var selection =
-                new Selection(request.Namespace, lacking) { Backup = backup.Id, Reverted = request.Reverted };
-            saved.NoteUnreadable(await VisitAsync(scope, backup, selection), backup);
+            var selection = new Selection(request.Namespace, lacking) { Backup = id, Reverted = request.Reverted };
+            if (await TryVisitAsync(scope, origin, selection, saved) is not { } open)
+                continue;
+
 
             if (selection.Objects() is not { Count: > 0 } found)
             {
                 if (lacking.Count == 0 && selection.Namespace is { } empty)
-                    onlyNamespace ??= new() { Backups = { backup.Id }, Objects = { empty } };
+                    onlyNamespace ??= new() { Backups = { id }, Objects = { empty } };
                 continue;
             }
 
-            saved.Backups.Add(backup.Id);
+            saved.NoteSource(open, scope.Plan);
             saved.Objects.AddRange([.. found.ExceptBy(saved.Objects.Select(one => one.Path), one => one.Path)]);
             saved.Volumes.AddRange(selection.Volumes);
             if (lacking.Count == 0)
-                await CompleteNamespaceAsync(scope, backup, selection, saved);
+                await CompleteNamespaceAsync(scope, open, selection, saved);
 
             lacking = [.. selection.Lacking];
             if (lacking.Count == 0)
@@ -131,12 +169,12 @@ internal sealed class BackupReader(IServiceProvider services, EtcdBackups backup
     /// Only a release knows its objects, so those outside the namespace need a second reading.
     /// </summary>
     private async Task CompleteNamespaceAsync(
-        ClusterScope scope, EtcdBackup backup, Selection selection, SavedObjects saved)
+        ClusterScope scope, OpenBackup open, Selection selection, SavedObjects saved)
     {
         saved.IsWholeNamespace = true;
         saved.Releases.AddRange(SavedRelease.Of(saved));
         if (saved.Releases.Exists(release => release.Unread.Count > 0))
-            saved.NoteUnreadable(await VisitAsync(scope, backup, new OutsideObjects(saved.Releases)), backup);
+            saved.NoteUnreadable(await VisitAsync(scope, open, new OutsideObjects(saved.Releases)), open.Backup);
 
         var outside = saved.Releases.SelectMany(release => release.Outside);
         var taken = saved.Objects.Select(one => one.Path).ToHashSet();
@@ -145,9 +183,9 @@ internal sealed class BackupReader(IServiceProvider services, EtcdBackups backup
     }
 
     private static IEnumerable<ConfigurationFault> NotFound(
-        UndeleteRequest request, List<ObjectName> lacking, IReadOnlyList<EtcdBackup> searched)
+        UndeleteRequest request, List<ObjectName> lacking, List<string> searched)
     {
-        var lacks = searched is [var one] ? $"Backup {one.Id} does not have" : $"None of the {searched.Count} backups has";
+        var lacks = searched is [var one] ? $"Backup {one} does not have" : $"None of the {searched.Count} backups has";
         if (lacking.Count == 0)
             return [new("namespace", $"{lacks} the namespace '{request.Namespace}'.")];
 

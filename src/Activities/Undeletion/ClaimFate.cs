@@ -17,6 +17,14 @@ internal enum VolumeFate
 
     /// <summary>The PersistentVolume of another driver is gone, and nothing shows whether its data is.</summary>
     Unknown,
+
+    /// <summary>Another cluster has the volume, and this one has no snapshot of it.</summary>
+    OfOtherCluster,
+
+    InOtherZone,
+
+    /// <summary>The cluster that receives the claim has no volume driver.</summary>
+    WithoutDriver,
 }
 
 /// <summary>What has become of the volume of a deleted claim.</summary>
@@ -67,6 +75,12 @@ internal sealed record ClaimFate(SavedObject Claim, string Volume, VolumeFate Fa
         VolumeFate.Released or VolumeFate.Orphaned => $"{Claim}: its volume '{Volume}' still exists, and is bound again.",
         VolumeFate.Taken => $"{Claim} is left out, because another claim has its volume '{Volume}'.",
         VolumeFate.Deleted => $"{Claim} is left out, because its volume '{Volume}' was deleted with its data.",
+        VolumeFate.OfOtherCluster => CannotFollow("it belongs to another cluster, and has no snapshot"),
+        VolumeFate.InOtherZone => CannotFollow("volumes and snapshots stay in their zone"),
+        VolumeFate.WithoutDriver => CannotFollow("this cluster has addOns.volumes: false"),
         _ => $"{Claim} is left out, because its PersistentVolume '{Volume}' was deleted. Its data may be gone too.",
     };
+
+    private string CannotFollow(string reason) =>
+        $"{Claim} is left out. Its volume '{Volume}' cannot follow, because {reason}.";
 }

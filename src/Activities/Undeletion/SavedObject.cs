@@ -1,3 +1,4 @@
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Drills;
 using Masterplan.Activities.Kubernetes;
 
@@ -85,6 +86,8 @@ internal sealed record SavedObject(ApiResource Resource, JsonObject Content)
         _ => 4,
     };
 
+    public bool PointsAtStorage => Resource.Name is Volumes or "volumesnapshotcontents.snapshot.storage.k8s.io";
+
     private bool IsCustomized =>
         (Content["imagePullSecrets"] ?? Content["automountServiceAccountToken"] ?? Metadata["annotations"]) != null;
 
@@ -144,6 +147,23 @@ internal sealed record SavedObject(ApiResource Resource, JsonObject Content)
         }
 
         return item;
+    }
+
+    /// <summary>Without a Service's address, and without the retention that the first cluster's backups need.</summary>
+    public SavedObject ForOtherCluster()
+    {
+        var hasAddress = Resource.Name == "services" && Content.String("spec.clusterIP") != "None";
+        var isRetained = Resource.Name == Volumes && VolumeRetention.IsMarked(Content);
+        if (!hasAddress && !isRetained)
+            return this;
+
+        var item = Content.DeepClone().AsObject();
+        Remove(item["spec"], ["clusterIP", "clusterIPs"]);
+        Remove(item["metadata"]!["annotations"], [VolumeRetention.Mark]);
+        if (isRetained)
+            item["spec"]!["persistentVolumeReclaimPolicy"] = "Delete";
+
+        return this with { Content = item };
     }
 
     /// <summary>This claim, for another PersistentVolume.</summary>

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
@@ -25,15 +26,26 @@ public sealed class UndeleteObjects : ClusterActivity, IPreviewed
         Description = "Claims that go back to the backup's data, with commas between them. Their pods restart.")]
     public Input<string> RevertClaims { get; set; } = new("");
 
+    [Input(
+        DisplayName = "From",
+        Description = "The cluster that took the backup. Only an admin's run of object-undelete may name another.")]
+    public Input<string> From { get; set; } = new("");
+
+    [Input(DisplayName = "Bucket", Description = "The address of the bucket that has the backup. Also needs an admin.")]
+    public Input<string> Bucket { get; set; } = new("");
+
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var api = await scope.AnyApiServerAsync();
         var reader = scope.Service<BackupReader>();
         var (request, workflow) = (RequestOf(scope), scope.Context.WorkflowExecutionContext);
+        await RequireAdminAsync(scope, request);
         var property = $"Backup of {request.Namespace}/{request.Objects}{request.RevertClaims}";
         var chosen = workflow.GetProperty<string>(property);
         var saved = await reader.FindAsync(scope, request, chosen);
         var backups = string.Join(", ", saved.Backups);
+        if (saved.OtherCluster is { } other)
+            backups += $" of cluster '{other.Name}', with its Secrets";
 
         // A backup that is taken from now on has only a part of the objects. The choice must outlast a retry.
         if (scope.Preview is null && chosen is null)
@@ -55,10 +67,35 @@ public sealed class UndeleteObjects : ClusterActivity, IPreviewed
             return Progress.Done;
         }
 
+        await DescribeAsync(scope, plan, backups);
+        return Progress.Done;
+    }
+
+    private static async Task DescribeAsync(ClusterScope scope, UndeletePlan plan, string backups)
+    {
         await scope.DescribeAsync($"The objects are taken from backup {backups}.");
         foreach (var fate in plan.Claims.Where(fate => fate.CanReturn))
             await scope.DescribeAsync($"{fate}");
-        return Progress.Done;
+    }
+
+    /// <summary>Only the operation's own start checks the role. Operators may run any other workflow.</summary>
+    private static async Task RequireAdminAsync(ClusterScope scope, UndeleteRequest request)
+    {
+        if (!request.IsForeign(scope.Cluster) || scope.FindService<IUsersRuns>() is not { } runs)
+            return;
+
+        var context = scope.Context;
+        context.TryGetWorkflowInput<string>(nameof(From), out var from);
+        context.TryGetWorkflowInput<string>(nameof(Bucket), out var bucket);
+        var instance = context.WorkflowExecutionContext.Id;
+        var isPart = scope.Preview is null
+            && (scope.Run != instance || await runs.IsChildAsync(instance, scope.CancellationToken));
+        var isChecked = !isPart && (await scope.FootprintAsync()).Does(Duties.ReadOtherBackups);
+        if (isChecked && (from ?? "", bucket ?? "") == (request.From, request.Bucket))
+            return;
+
+        const string Problem = "Only an admin may read another cluster's backup, with `masterplan undelete`.";
+        throw BackupReader.Refusal(scope, [new("from", Problem)]);
     }
 
     /// <summary>No pod stops before every restored volume is ready.</summary>
@@ -119,5 +156,7 @@ public sealed class UndeleteObjects : ClusterActivity, IPreviewed
         new(scope.Context.Get(Namespace) ?? "", scope.Context.Get(Objects) ?? "", scope.Context.Get(Backup) ?? "")
         {
             RevertClaims = scope.Context.Get(RevertClaims) ?? "",
+            From = scope.Context.Get(From) ?? "",
+            Bucket = scope.Context.Get(Bucket) ?? "",
         };
 }

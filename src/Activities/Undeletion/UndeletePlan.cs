@@ -57,6 +57,9 @@ internal sealed class UndeletePlan
         if (saved.IsWholeNamespace)
             await plan.RespectLaterChangesAsync(api, saved, scope.CancellationToken);
 
+        if (saved.OtherCluster is not null)
+            plan.SeparateFromSource();
+
         await plan.FindVolumesAsync(api, saved);
         await plan.FindSwapsAsync(api, saved);
         plan.StopSetsWithoutVolumes();
@@ -86,6 +89,18 @@ internal sealed class UndeletePlan
             if (await api.GetAsync(related.Path, token) is null)
                 LeaveOut(related, "it is cluster-wide, and may have been deleted on purpose");
         }
+    }
+
+    private void SeparateFromSource()
+    {
+        foreach (var handle in Missing.FindAll(one => one.PointsAtStorage))
+        {
+            Missing.Remove(handle);
+            Warnings.Add($"{handle} is left out, because it points at the storage of another cluster.");
+        }
+
+        for (var index = 0; index < Missing.Count; index++)
+            Missing[index] = Missing[index].ForOtherCluster();
     }
 
     private void LeaveOut(SavedObject one, string reason)
@@ -135,12 +150,17 @@ internal sealed class UndeletePlan
         {
             var name = ClaimFate.VolumeOf(claim.Content);
             var volume = saved.Volumes.Find(one => one.Name == name && one.Backup == claim.Backup);
+            if (saved.OtherCluster is not null)
+                volume = volume?.ForOtherCluster();
+
             var fate = sources.FateOf(claim, volume?.Content);
             var isReverted = _request.Reverted.Contains(claim.Name);
             Missing.Remove(claim);
 
             if ((isReverted || !fate.CanReturn) && sources.SnapshotOf(volume) is { } snapshot)
                 await RestoreAsync(claim, volume!, snapshot, sources);
+            else if (isReverted && saved.OtherCluster is not null)
+                Refuse($"{fate}");
             else if (isReverted)
                 Refuse($"Backup {claim.Backup} has no snapshot of claim '{claim.Name}'. See backup.volumes.");
             else
@@ -181,9 +201,11 @@ internal sealed class UndeletePlan
         }
 
         var backups = await _scope.Service<EtcdBackups>().ListAsync(_scope.Cluster, _scope.CancellationToken);
-        Warnings.AddRange(backups.SelectMany(backup => backup.Volumes ?? [])
-            .Where(one => one.Snapshot == snapshot.InCloud.Id && !one.IsSound)
-            .Select(one => one.Describe(snapshot.Backup)));
+        var recorded = backups.SelectMany(backup => backup.Volumes ?? [])
+            .FirstOrDefault(one => one.Snapshot == snapshot.InCloud.Id)
+            ?? new($"{claim.Namespace}/{claim.Name}", snapshot.InCloud.Id);
+        if (!recorded.IsSound || !snapshot.IsPrepared)
+            Warnings.Add(recorded.Describe(snapshot.Backup).TrimEnd());
     }
 
     /// <summary>A claim without a volume takes the reserved one by itself.</summary>

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Drills;
+using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Undeletion;
@@ -10,6 +11,12 @@ internal sealed partial record UndeleteRequest(string Namespace, string Objects,
     /// <summary>The claims that go back to the backup's data, with commas between them.</summary>
     public string RevertClaims { get; init; } = "";
 
+    /// <summary>The cluster that took the backup.</summary>
+    public string From { get; init; } = "";
+
+    /// <summary>The address of the bucket that has the backup.</summary>
+    public string Bucket { get; init; } = "";
+
     public string[] Reverted => Split(RevertClaims);
 
     public IEnumerable<ObjectName> Names => Words.Select(ObjectName.Parse)
@@ -17,6 +24,21 @@ internal sealed partial record UndeleteRequest(string Namespace, string Objects,
         .Union(Reverted.Select(claim => new ObjectName("persistentvolumeclaim", claim)));
 
     private string[] Words => Split(Objects);
+
+    public string SourceFor(string cluster) => From.Length > 0 ? From : cluster;
+
+    /// <summary>A bucket may have the backups of another cluster with the same name.</summary>
+    public bool IsForeign(string cluster) => SourceFor(cluster) != cluster || Bucket.Length > 0;
+
+    public IEnumerable<ConfigurationFault> FaultsOfSource(string cluster)
+    {
+        if (From.Length > 0 && !Label().IsMatch(From))
+            yield return new("from", $"'{From}' is not a cluster's name.");
+        if (Bucket.Length > 0 && BucketAddress.Parse(Bucket) is null)
+            yield return new("bucket", "It is not an address such as https://sos-ch-dk-2.exo.io/my-backups.");
+        if (IsForeign(cluster) && Namespace == "kube-system" && Words.Length == 0)
+            yield return new("namespace", "It has the other cluster's add-ons. Name single objects of it.");
+    }
 
     public IEnumerable<ConfigurationFault> Faults()
     {

@@ -10,15 +10,28 @@ namespace Masterplan.Activities.Undeletion;
 internal sealed record VolumeSources(
     IReadOnlyList<JsonObject> InCluster, List<Volume> InCloud, List<BackupSnapshot> Snapshots)
 {
+    /// <summary>Null for the cluster's own backup. Two clusters never share a volume.</summary>
+    private VolumeFate? ForeignFate { get; init; }
+
     public static async Task<VolumeSources> ReadAsync(ClusterScope scope, KubernetesApi api, SavedObjects saved)
     {
         var live = await api.ItemsAsync(BoundClaim.Volumes, scope.CancellationToken);
-        if (!saved.Volumes.Exists(volume => ClaimFate.CloudIdOf(volume.Content) is not null))
-            return new(live, [], []);
+        VolumeFate? fate = saved.OtherCluster switch
+        {
+            null => null,
+            var other when other.Spec.Zone != scope.Plan.Spec.Zone => VolumeFate.InOtherZone,
+            _ when !scope.Plan.Spec.AddOns.Volumes => VolumeFate.WithoutDriver,
+            _ => VolumeFate.OfOtherCluster,
+        };
+        var isAnyInCloud = saved.Volumes.Exists(volume => ClaimFate.CloudIdOf(volume.Content) is not null);
+        if (!isAnyInCloud || fate is VolumeFate.InOtherZone or VolumeFate.WithoutDriver)
+            return new(live, [], []) { ForeignFate = fate };
 
         var listed = await scope.Cloud.BlockStorage.ListAsync(scope.CancellationToken);
         var staying = listed.Where(volume => volume.State != VolumeState.Deleting);
-        return new(live, [.. staying], await BackupSnapshot.ListAsync(scope));
+        var all = await scope.Cloud.BlockStorage.ListSnapshotsAsync(scope.CancellationToken);
+        var snapshots = BackupSnapshot.Among(saved.OtherCluster ?? scope.Plan, all);
+        return new(live, [.. staying], snapshots) { ForeignFate = fate };
     }
 
     /// <summary>If the claim was reverted after its backup, the restored volume counts.</summary>
@@ -26,6 +39,9 @@ internal sealed record VolumeSources(
     {
         var ids = InCloud.Select(volume => $"{volume.Id}").ToHashSet();
         var name = ClaimFate.VolumeOf(claim.Content);
+        if (ForeignFate is { } fate && name.Length > 0)
+            return new(claim, name, fate);
+
         var seen = new HashSet<string>(StringComparer.Ordinal);
         while (seen.Add(name) && ClaimSwap.SuccessorOf(Find(name)) is { } next)
         {

@@ -117,11 +117,10 @@ internal sealed class TriggerStarter(IServiceProvider services, ClusterChecks ch
             return;
         }
 
-        if (operation.NeedsAdmin)
-            throw new ConfigurationException("The trigger", "", "Only an admin in person may start it.");
-
         var declared = await Get<WorkflowWalk>().InputsOfAsync(operation, cancellationToken);
-        RunInputReader.Read(operation, declared, InputsOf(operation, trigger, example), cluster);
+        var input = RunInputReader.Read(operation, declared, InputsOf(operation, trigger, example), cluster);
+        if (operation.RefusalOfOperator(input) is { } refusal)
+            throw new ConfigurationException("The trigger", refusal.Path, "Only an admin in person may start it.");
     }
 
     private async Task<StartRequest> PrepareAsync(

@@ -9,8 +9,7 @@ internal sealed record FirstSpec(string Name)
     public const string Trial = "trial";
     public const string Production = "production";
 
-    public static IReadOnlyList<string> Zones { get; } =
-        ["ch-gva-2", "ch-dk-2", "de-fra-1", "de-muc-1", "at-vie-1", "at-vie-2", "bg-sof-1", "hr-zag-1"];
+    public static IReadOnlyList<string> Zones { get; } = [.. KnownZones.All];
 
     public string Preset { get; init; } = Trial;
 

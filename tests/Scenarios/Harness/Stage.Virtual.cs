@@ -110,6 +110,25 @@ public sealed partial class Stage
         return Note(await _kubectl.RunAsync(path, [.. arguments]));
     }
 
+    public async Task KubectlOfAsync(string cluster, string command)
+    {
+        var path = (await RunAsync("kubeconfig", cluster, "--path")).ShouldSucceed().Output.Trim();
+        (await _kubectl.RunAsync(path, command.Split(' '))).ShouldSucceed();
+    }
+
+    /// <summary>Collects the addresses with this text that are asked from now on.</summary>
+    public List<string> NoteRequests(string text)
+    {
+        var asked = new List<string>();
+        _network.InTransit = request =>
+        {
+            if ($"{request.RequestUri}".Contains(text))
+                asked.Add($"{request.RequestUri}");
+            return Task.CompletedTask;
+        };
+        return asked;
+    }
+
     /// <summary>Awaits a request over a real socket. Meanwhile the clock moves in small steps, never faster than the real one.</summary>
     public async Task<T> OverSocketAsync<T>(Func<Task<T>> ask)
     {

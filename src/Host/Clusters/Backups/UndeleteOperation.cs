@@ -49,6 +49,22 @@ internal sealed class UndeleteOperation : Operation
         IsLater = true,
     };
 
+    public static OperationInput From { get; } = new(
+        "From", InputKind.Text, "Take the objects from this cluster's backup, with their Secrets. Needs an admin.")
+    {
+        ValueName = "CLUSTER",
+        Label = "From the backup of this other cluster, with its Secrets (admins only)",
+        IsLater = true,
+    };
+
+    public static OperationInput Bucket { get; } = new(
+        "Bucket", InputKind.Text, "Read the backup from this bucket. Needs an admin, and the backup's key ring.")
+    {
+        ValueName = "URL",
+        Label = "From the bucket at this address (admins only)",
+        IsLater = true,
+    };
+
     public override string Id => WorkflowIds.Undelete;
 
     public override string Command => "undelete";
@@ -59,20 +75,39 @@ internal sealed class UndeleteOperation : Operation
 
     public override int Rank => 83;
 
-    public override IReadOnlyList<OperationInput> Inputs => [Namespace, Objects, Backup, RevertClaims];
+    public override IReadOnlyList<OperationInput> Inputs => [Namespace, Objects, Backup, RevertClaims, From, Bucket];
 
     public override Consent Consent => Consent.Losses;
 
-    public override Footprint Footprint => Footprint.Harmless;
+    public override Footprint Footprint => Footprint.Harmless with { Duties = Duties.ReadOtherBackups };
 
     public override TimeSpan? LongestCheck => TimeSpan.FromHours(1);
 
+    public override ConfigurationFault? RefusalOfOperator(RunInput input)
+    {
+        if (!RequestOf(input).IsForeign(input.Cluster))
+            return null;
+
+        var option = input.Text(Bucket).Length > 0 ? Bucket : From;
+        return new(option.Path, "Only an admin may read another cluster's backup, because it has Secrets.");
+    }
+
+    public override string? StartNotice(RunInput input)
+    {
+        var request = RequestOf(input);
+        if (!request.IsForeign(input.Cluster))
+            return null;
+
+        return $"Secrets of cluster '{request.SourceFor(input.Cluster)}' come along. "
+            + $"Users of '{input.Cluster}' can read them, and the workloads start with them.";
+    }
+
+    public override Task<IReadOnlyList<string>> LossesAsync(OperationScope scope) =>
+        Task.FromResult<IReadOnlyList<string>>(StartNotice(scope.Input) is { } notice ? [notice] : []);
+
     public override async Task CheckAsync(OperationScope scope)
     {
-        var request = new UndeleteRequest(scope.Input.Text(Namespace), scope.Input.Text(Objects), scope.Input.Text(Backup))
-        {
-            RevertClaims = scope.Input.Text(RevertClaims),
-        };
+        var request = RequestOf(scope.Input);
         var cluster = await scope.OfClusterAsync();
         var saved = await scope.Get<BackupReader>().FindAsync(cluster, request);
         if (request.Reverted.Length > 0 && await cluster.FindApiServerAsync() is { } api)
@@ -108,6 +143,14 @@ internal sealed class UndeleteOperation : Operation
         plan.Input.Values[Objects.Name] = isWhole ? "" : string.Join(',', objects);
         return plan;
     }
+
+    private static UndeleteRequest RequestOf(RunInput input) =>
+        new(input.Text(Namespace), input.Text(Objects), input.Text(Backup))
+        {
+            RevertClaims = input.Text(RevertClaims),
+            From = input.Text(From),
+            Bucket = input.Text(Bucket),
+        };
 
     private static async Task<IReadOnlyList<string>> BackupsAsync(OperationScope scope)
     {

@@ -82,6 +82,12 @@ internal sealed class UsersRuns(
         _admitted[instance] = true;
     }
 
+    public async Task<bool> IsChildAsync(string instance, CancellationToken cancellationToken)
+    {
+        var run = await instances.GetAsync(instance, cancellationToken);
+        return run.ParentInstanceId is not null;
+    }
+
     public async Task<bool> ObeysFreezesAsync(string instance, CancellationToken cancellationToken)
     {
         var line = await WithAncestorsAsync(instance, cancellationToken);

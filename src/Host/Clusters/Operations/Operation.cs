@@ -1,6 +1,7 @@
 using System.Reflection;
 using Masterplan.Activities.Claims;
 using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 using Masterplan.Rehearsal.Latencies;
 
 namespace Masterplan.Host.Clusters.Operations;
@@ -81,6 +82,10 @@ internal abstract class Operation
 
     /// <summary>The command prints this if it starts without a question.</summary>
     public virtual string? StartNotice(RunInput input) => null;
+
+    /// <summary>Null if an operator may ask for this.</summary>
+    public virtual ConfigurationFault? RefusalOfOperator(RunInput input) =>
+        NeedsAdmin ? new("", "Only an admin may start it.") : null;
 
     /// <summary>Refuses bad input before a run exists.</summary>
     public virtual Task CheckAsync(OperationScope scope) => scope.KnownAsync();

@@ -45,8 +45,8 @@ internal sealed class ClusterRuns(
     public async Task CheckAloneAsync(
         Operation operation, RunInput input, bool isAdmin, CancellationToken cancellationToken)
     {
-        if (operation.NeedsAdmin && !isAdmin)
-            Refuse(operation.Id, [new("", "Only an admin may start it.")]);
+        if (!isAdmin && operation.RefusalOfOperator(input) is { } refusal)
+            Refuse(operation.Id, [refusal]);
 
         if (!isAdmin)
             await checks.GuardedEarlyAsync(input, cancellationToken);
