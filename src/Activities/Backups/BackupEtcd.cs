@@ -107,7 +107,7 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed, IMayFail
         if (!isBeforeRestore)
             snapshots = await CheckKeysAsync(scope, snapshots);
 
-        snapshots = VolumeBackup.Attach(volumes, snapshots);
+        snapshots = VolumeBackup.Attach(volumes, await ClaimedVolumes.NoteAsync(scope, snapshots));
         await backups.CompleteAsync(scope.Cluster, id, snapshots, scope.CancellationToken);
         if (!isBeforeRestore && await BackupLosses.MayPruneAsync(scope))
         {

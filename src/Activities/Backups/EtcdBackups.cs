@@ -255,6 +255,9 @@ public sealed record EtcdBackup(
     /// <summary>Why it was taken, such as "scheduled". Null if its run is not known.</summary>
     public string? Reason { get; init; }
 
+    /// <summary>In a list: a missing copy in the bucket, and the places that could not be checked.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
     internal IReadOnlyList<SavedVolume>? Volumes =>
         Snapshots.FirstOrDefault(snapshot => snapshot.Volumes is not null)?.Volumes;
 
@@ -275,6 +278,10 @@ public sealed record EtcdSnapshot(string Etcd, string Master, long Revision, lon
     /// <summary>No master has confirmed that the host has the keys of this snapshot's Secrets.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasUncheckedKeys { get; init; }
+
+    /// <summary>By NAMESPACE/NAME of each bound claim: Exoscale's id of its volume. Null if not known.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, Guid>? Claims { get; init; }
 
     /// <summary>Of the claims in this snapshot. Null if the cluster's backups have no volumes.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -7,7 +7,7 @@ using Masterplan.Activities.Steps;
 namespace Masterplan.Activities.Recovery;
 
 [Activity("Masterplan", "Recovery",
-    "After a restore, warns of unfinished Jobs, which may run again, and of cordons that have returned.",
+    "After a restore, warns of unfinished Jobs, returned cordons, and claims whose volumes are gone.",
     DisplayName = "Report restored work")]
 public sealed class ReportRestoredWork : ClusterActivity, IUnplanned
 {
@@ -15,6 +15,7 @@ public sealed class ReportRestoredWork : ClusterActivity, IUnplanned
     {
         var api = await scope.AnyApiServerAsync();
         var warnings = await new RepeatedWork(api, scope.CancellationToken).AfterRestoreAsync();
+        warnings.AddRange(await ClaimedVolumes.LostAsync(scope, api));
         warnings.ForEach(scope.Warn);
         return Progress.Done;
     }

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
@@ -42,12 +43,20 @@ public sealed class VerifyBackup : DrillActivity, IPreviewed
         if (report.HasPassed)
             await source.MarkProvenAsync();
 
+        await ReportVolumesAsync(scope, backup);
         var seconds = Math.Round(scope.Clock.GetElapsedTime(began).TotalSeconds, 1);
         return report with { Backup = backup.Id, Bucket = source.Bucket?.ToString(), Seconds = seconds };
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) =>
         scope.DescribeAsync("A backup is restored into a throw-away etcd on a master, and read.");
+
+    private static async Task ReportVolumesAsync(ClusterScope scope, EtcdBackup backup)
+    {
+        var gaps = await BackupGaps.ReadAsync(scope, [backup], copied: []);
+        SavedVolume.GapsOf(gaps.Correct(backup)).ForEach(scope.Warn);
+        gaps.Unchecked.ForEach(scope.Warn);
+    }
 
     private static async Task<Reading> ReadAsync(ClusterScope scope, EtcdBackup backup, BackupSource source)
     {

@@ -7,6 +7,7 @@ using Masterplan.Activities.Kubernetes.Admission;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Reboots;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Exoscale.Instances;
 

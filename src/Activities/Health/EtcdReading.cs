@@ -4,6 +4,7 @@ using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Nodes.Programs;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Health;

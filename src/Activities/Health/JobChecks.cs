@@ -1,6 +1,7 @@
 using k8s.Models;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Health;

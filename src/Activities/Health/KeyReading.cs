@@ -1,6 +1,7 @@
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 
 namespace Masterplan.Activities.Health;
 

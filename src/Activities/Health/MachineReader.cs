@@ -5,6 +5,7 @@ using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Nodes.Programs;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 

@@ -2,6 +2,7 @@ using System.Net.Http.Headers;
 using Masterplan.Activities.Applications;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Health;

@@ -16,6 +16,9 @@ internal sealed record ClaimSwap(SavedObject Claim, List<JsonObject> Pods, strin
     /// <summary>An older backup still names the replaced volume, whose data nobody wants back.</summary>
     private const string ReplacedBy = "masterplan/replaced-by";
 
+    /// <summary>False if the cloud has deleted the claim's volume.</summary>
+    public bool HasData { get; init; }
+
     public IEnumerable<string> BarePods =>
         from pod in Pods
         where !pod.Strings("metadata.ownerReferences.controller").Contains("true")
@@ -55,8 +58,8 @@ internal sealed record ClaimSwap(SavedObject Claim, List<JsonObject> Pods, strin
             await scope.ChangeAsync([change], () => api.PatchAsync(path, patch, token));
         }
 
-        scope.Preview?.Losses.Enqueue(
-            $"Claim {id} loses its newer changes. A copy stays on the volume '{Volume}'.");
+        var copy = HasData ? $"A copy stays on the volume '{Volume}'." : "Its volume was deleted.";
+        scope.Preview?.Losses.Enqueue($"Claim {id} loses its newer changes. {copy}");
         await DeleteAsync(Claim.Content, Claim.Resource.Kind, SavedObject.Claims);
         foreach (var pod in Pods)
         {

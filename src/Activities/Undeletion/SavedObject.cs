@@ -36,7 +36,10 @@ internal sealed record SavedObject(ApiResource Resource, JsonObject Content)
 
     public string Namespace => $"{Metadata["namespace"]}";
 
-    public string Path => Resource.PathOf(Resource.IdOf(Content));
+    /// <summary>NAMESPACE/NAME, or NAME.</summary>
+    public string Id => Resource.IdOf(Content);
+
+    public string Path => Resource.PathOf(Id);
 
     public JsonNode Metadata => Content["metadata"]!;
 

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Kubernetes;
@@ -203,7 +204,7 @@ internal sealed class UndeletePlan
         var backups = await _scope.Service<EtcdBackups>().ListAsync(_scope.Cluster, _scope.CancellationToken);
         var recorded = backups.SelectMany(backup => backup.Volumes ?? [])
             .FirstOrDefault(one => one.Snapshot == snapshot.InCloud.Id)
-            ?? new($"{claim.Namespace}/{claim.Name}", snapshot.InCloud.Id);
+            ?? new(claim.Id, snapshot.InCloud.Id);
         if (!recorded.IsSound || !snapshot.IsPrepared)
             Warnings.Add(recorded.Describe(snapshot.Backup).TrimEnd());
     }
@@ -213,8 +214,16 @@ internal sealed class UndeletePlan
 
     private async Task FindSwapsAsync(KubernetesApi api, SavedObjects saved)
     {
+        var claims = saved.Objects.FindAll(one => one.Resource.Name == SavedObject.Claims);
+        var lost = claims.Count == 0 ? [] : await ClaimedVolumes.FindLostAsync(_scope, api);
+        var staying = claims.Except(_outdated.Keys).Select(claim => claim.Id);
+        Warnings.AddRange(lost.Intersect(staying).Select(ClaimedVolumes.DescribeLost));
+
         foreach (var (claim, live) in _outdated.Where(one => HasVolume(one.Value)))
-            Swaps.Add(await ClaimSwap.ReadAsync(_scope, api, claim with { Content = live }));
+        {
+            var swap = await ClaimSwap.ReadAsync(_scope, api, claim with { Content = live });
+            Swaps.Add(swap with { HasData = !lost.Contains(claim.Id) });
+        }
 
         foreach (var name in Swaps.SelectMany(swap => swap.BarePods).Distinct())
         {

@@ -67,7 +67,7 @@ internal sealed record VolumeSources(
     /// <summary>Of the snapshot's volume, and of the claim's present or kept ones.</summary>
     public long LargestGib(SavedObject claim, BackupSnapshot snapshot)
     {
-        var held = InCluster.Where(one => ClaimFate.HolderOf(one) == $"{claim.Namespace}/{claim.Name}").ToList();
+        var held = InCluster.Where(one => ClaimFate.HolderOf(one) == claim.Id).ToList();
         var ids = held.Select(BoundClaim.CloudIdOf).Append(snapshot.Volume);
         return InCloud.IntersectBy(ids, volume => volume.Id)
             .Select(volume => volume.Size)

@@ -129,7 +129,7 @@ internal static class BackupCommand
     private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         var name = parsed.GetValue(CommonOptions.Cluster)!;
-        await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.None, cancellationToken);
+        await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.IfThere, cancellationToken);
         var backups = await host.GetAsync<IReadOnlyList<EtcdBackup>>(parsed.ClusterPath("/backups"), cancellationToken);
         parsed.Print(backups, () => Write(name, backups));
         return ExitCodes.Success;
@@ -146,7 +146,8 @@ internal static class BackupCommand
         string[] header = ["BACKUP", "TAKEN", "KUBERNETES", "KEYS", "BYTES", "REASON", "VOLUMES"];
         var columns = backups.Any(backup => backup.Volumes is not null) ? .. : ..^1;
         Output.PrintTable(header[columns], backups.Select(backup => RowOf(backup)[columns]));
-        foreach (var gap in backups.SelectMany(SavedVolume.GapsOf))
+        var warnings = backups.SelectMany(backup => backup.Warnings);
+        foreach (var gap in backups.SelectMany(SavedVolume.GapsOf).Union(warnings))
             Console.WriteLine(Printable.Line(gap));
     }
 

@@ -3,6 +3,7 @@ using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using static Masterplan.Activities.Tests.Health.Snapshots;
 
 namespace Masterplan.Activities.Tests.Health;

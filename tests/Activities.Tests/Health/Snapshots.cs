@@ -4,6 +4,7 @@ using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Tests.Health;

@@ -282,6 +282,54 @@ public sealed class VolumeBackupTests
         await stage.KubectlSucceedsAsync("wait --for=condition=Complete job/report -n shop");
     }
 
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task A_claim_that_a_restore_returns_without_its_volume_is_named_and_can_be_reverted()
+    {
+        await using var stage = await WithDatabaseAsync();
+        await stage.InjectAsync(FaultNames.SnapshotsSurvive);
+        var lost = await VolumeAsync(stage);
+        await stage.SucceedAsync("backup demo");
+        await stage.KubectlSucceedsAsync("delete namespace shop");
+        await stage.KubectlSucceedsAsync($"wait --for=jsonpath={{.status.phase}}=Released pv/{lost}");
+        using var portal = new Portal(stage);
+        var storage = portal.Cloud.BlockStorage;
+        await portal.FinishAsync(await storage.DeleteAsync((await storage.ListAsync(Token))[0].Id, Token));
+
+        string[] commands =
+            ["restore demo --dry-run", "restore demo", "status demo", "undelete demo --namespace shop"];
+        foreach (var command in commands)
+        {
+            var output = (await stage.RunPlainAsync(command.Split(' '))).ShouldSucceed().Output;
+            output.ShouldMatch($"Claim shop/{Claim} .* its volume was deleted", command);
+        }
+
+        await stage.SucceedAsync($"{Revert} {Claim}");
+        (await VolumeAsync(stage)).ShouldNotBe(lost);
+        (await stage.RunPlainAsync("status", "demo")).Output.ShouldNotContain("was deleted");
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task A_deleted_snapshot_and_a_deleted_copy_are_named_until_the_next_backup()
+    {
+        await using var stage = await WithDatabaseAsync();
+        await stage.SucceedAsync($"bootstrap demo --spec {stage.Spec(more: $"{Fields}\n  bucket: copies")}");
+        await stage.SucceedAsync("backup demo");
+        using var portal = new Portal(stage);
+        var snapshot = (await SnapshotsAsync(stage)).ShouldHaveSingleItem();
+        await portal.FinishAsync(await portal.Cloud.BlockStorage.DeleteSnapshotAsync(snapshot.Id, Token));
+        File.Delete(Directory.GetFiles(stage.Data, "*backups*manifest", SearchOption.AllDirectories).Single());
+
+        foreach (var command in (string[])["status demo", "backup demo --list", "backup demo --verify"])
+            (await stage.RunPlainAsync(command.Split(' '))).Output.ShouldContain("no longer has its snapshot");
+        foreach (var command in (string[])["status demo", "backup demo --list", "teardown demo --dry-run"])
+            (await stage.RunPlainAsync(command.Split(' '))).Output.ShouldContain("has no copy of backup");
+
+        await BackUpLaterAsync(stage);
+        (await stage.RunPlainAsync("status", "demo")).Output.ShouldNotMatch("no copy|no longer");
+    }
+
     private static async Task<Stage> WithDatabaseAsync()
     {
         var stage = new Stage();

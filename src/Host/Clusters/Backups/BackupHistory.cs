@@ -1,3 +1,4 @@
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Runtime.Runs;
@@ -14,6 +15,17 @@ internal sealed class BackupHistory(EtcdBackups backups, IWorkflowInstances inst
             described.Add(await WithReasonAsync(backup, cancellationToken));
 
         return described;
+    }
+
+    /// <summary>Also asks the cloud for their snapshots, and the bucket for their copies.</summary>
+    public async Task<IReadOnlyList<EtcdBackup>> CheckAsync(OperationScope scope)
+    {
+        var all = await ListAsync(scope.Cluster, scope.CancellationToken);
+        if (await scope.FindPlanAsync() is null)
+            return all;
+
+        var gaps = await BackupGaps.ReadAsync(await scope.OfClusterAsync(), all, all);
+        return [.. all.Select(gaps.Correct)];
     }
 
     public async Task<EtcdBackup> FindAsync(string cluster, string id, CancellationToken cancellationToken)

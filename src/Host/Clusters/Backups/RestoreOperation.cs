@@ -1,9 +1,9 @@
 using Masterplan.Activities.Backups;
 using Masterplan.Activities.Claims;
 using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Health;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Host.Clusters.Backups;
 using Masterplan.Host.Clusters.Claims;
@@ -83,7 +83,8 @@ internal sealed class RestoreOperation : Operation
         var cancels = await scope.Get<ActiveRuns>().CancelledByAsync(Id, scope.Cluster, token);
 
         var loss = $"Cluster '{scope.Cluster}' returns to backup {described}. Later changes are lost.";
-        return [loss, .. cancels, .. unreadable, .. Interruptions, .. await RepeatedAsync(scope, backup)];
+        var volumes = await ClaimedVolumes.LostSinceAsync(await scope.OfClusterAsync(), backup);
+        return [loss, .. volumes, .. cancels, .. unreadable, .. Interruptions, .. await RepeatedAsync(scope, backup)];
     }
 
     public override string? ClosingText(RunSummary summary)

@@ -73,6 +73,8 @@ internal sealed class RecoveryOperation : Operation
         {
             var condition = way == RecoveryWay.RestoreBackup ? "The" : "Only if no master has newer data, the";
             lines.Add($"{condition} cluster returns to backup {BackupHistory.Describe(backup)}, and loses later changes.");
+            if (way == RecoveryWay.RestoreBackup)
+                lines.AddRange(await ClaimedVolumes.LostSinceAsync(cluster, backup));
             if (damage.AfterStarts().NeedsRestore)
                 lines.Add(RepeatedWork.Rule);
         }

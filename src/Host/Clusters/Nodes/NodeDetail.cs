@@ -3,6 +3,7 @@ using k8s.Models;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 
 namespace Masterplan.Host.Clusters.Nodes;

@@ -13,7 +13,7 @@ internal static class CareConditions
     private const int AlertDays = 21;
 
     public static IEnumerable<Condition> Of(ClusterStatus status) =>
-        [.. OfRecords(status), .. OfBackups(status), .. OfCredentials(status), .. OfLeftovers(status)];
+        [.. OfRecords(status), .. OfBackups(status), .. OfCloud(status), .. OfCredentials(status), .. OfLeftovers(status)];
 
     public static Condition? OfApply(ClusterStatus status)
     {
@@ -93,6 +93,27 @@ internal static class CareConditions
 
         if (backup.Drills.DescribeFailure() is { } drill)
             yield return Due("drill", "A backup failed its drill", drill, $"backup {name} --verify") with { IsGrave = true };
+    }
+
+    /// <summary>The cloud and the bucket may lack what the records or Kubernetes still have.</summary>
+    private static IEnumerable<Condition> OfCloud(ClusterStatus status)
+    {
+        var (name, backup) = (status.Cluster, status.Backup);
+        if (backup is { CopyFailure: null, Last: { } last } && backup.Gaps.Copies.TryGetValue(last, out var gap))
+        {
+            var copy = Due("bucket-copy", "The bucket lacks the last backup", gap)
+                .AdviseCommand($"backup {name}", "takes and copies another");
+            yield return copy with { Alert = $"The bucket lacks the last backup of cluster '{name}'" };
+        }
+
+        if (backup is { CopyFailure: null, Gaps.Unchecked: [_, ..] reasons })
+            yield return Due("backup-check", "The backups could not be checked", string.Join(' ', reasons));
+
+        if (backup.LostVolumes.Count > 0)
+        {
+            var lost = Due("lost-volumes", "Claims have lost their volumes", string.Join(' ', backup.LostVolumes));
+            yield return lost with { IsGrave = true, Alert = $"Claims of cluster '{name}' have lost their volumes" };
+        }
     }
 
     private static IEnumerable<Condition> OfCredentials(ClusterStatus status)

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Traffic;
@@ -200,6 +201,11 @@ internal sealed record BackupView(string? Last, DateTimeOffset? TakenAt, int Eve
     public int EveryMinutes { get; init; }
 
     internal TimeSpan Pace => TimeSpan.FromMinutes(EveryMinutes > 0 ? EveryMinutes : EveryHours * 60);
+
+    internal BackupGaps Gaps { get; init; } = new();
+
+    /// <summary>A sentence for each claim whose volume the cloud has deleted.</summary>
+    internal IReadOnlyList<string> LostVolumes { get; init; } = [];
 
     /// <summary>Null unless the last copy to the bucket failed.</summary>
     public CopyFailure? CopyFailure { get; init; }

@@ -111,7 +111,7 @@ internal sealed class ClusterStatusReader(
             SecurityGroups = [.. plan.Groups.Select(group => Describe(group, held))],
             Maintenance = [.. Enum.GetValues<NodeRole>().Select(role => Window(plan, role))],
             CertificateDays = days,
-            Backup = await BackupAsync(plan, row, cancellationToken),
+            Backup = await BackupAsync(plan, row, look, cancellationToken),
             DisruptionLock = await disruptionLock.FindAsync(cluster, cancellationToken),
             Runs = await runs.LinesAsync(cluster, cancellationToken),
             Approvals = await approvals.ListAsync(cluster, isOpenOnly: true, cancellationToken),
@@ -150,7 +150,8 @@ internal sealed class ClusterStatusReader(
         orderby etcd.Key
         select EtcdView.Of(etcd.Key, etcd.Value.Value!);
 
-    private async Task<BackupView> BackupAsync(ClusterPlan plan, ClusterRow row, CancellationToken cancellationToken)
+    private async Task<BackupView> BackupAsync(
+        ClusterPlan plan, ClusterRow row, ClusterLook look, CancellationToken cancellationToken)
     {
         var newest = await backups.NewestAsync(row.Name, cancellationToken);
         var hasBucket = plan.Spec.Backup.Bucket.Length > 0;
@@ -158,18 +159,21 @@ internal sealed class ClusterStatusReader(
         {
             CopyFailure = hasBucket ? await copyFailures.FindAsync(row.Name, cancellationToken) : null,
             VolumeGaps = plan.Spec.Backup.Volumes.Count > 0
-                ? await VolumeGapsAsync(row.Name, cancellationToken)
+                ? await VolumeGapsAsync(row.Name, look.BackupGaps, cancellationToken)
                 : [],
+            Gaps = look.BackupGaps,
+            LostVolumes = look.LostVolumes,
             Drills = DrillView.Of(await drills.ListAsync(row.Name, cancellationToken)),
         };
     }
 
-    private async Task<List<string>> VolumeGapsAsync(string cluster, CancellationToken cancellationToken)
+    private async Task<List<string>> VolumeGapsAsync(
+        string cluster, BackupGaps gaps, CancellationToken cancellationToken)
     {
         var active = (await runs.ListAsync(cluster, cancellationToken)).Select(run => run.Id).ToHashSet();
         var all = await backups.ListAsync(cluster, cancellationToken);
         var full = all.Where(backup => backup is { IsBeforeRestore: false, IsInterim: false });
-        return SavedVolume.GapsOf(full.FirstOrDefault(backup => !IsUnderWay(backup)));
+        return SavedVolume.GapsOf(full.Select(gaps.Correct).FirstOrDefault(backup => !IsUnderWay(backup)));
 
         bool IsUnderWay(EtcdBackup backup) =>
             active.Contains(backup.Run) && backup.Volumes?.Any(volume => volume.IsUnfinished) == true;

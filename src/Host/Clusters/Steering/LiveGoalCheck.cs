@@ -7,6 +7,7 @@ using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Exoscale.Instances;
 using Masterplan.Host.Clusters.Claims;

@@ -1,5 +1,7 @@
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Claims;
 using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Host.Clusters.Backups;
@@ -69,7 +71,7 @@ internal sealed class TeardownOperation : Operation
         var place = scope.Input.Flag(DeleteVolumes) ? 0 : losses.Count;
         losses.InsertRange(place, await VolumesAsync(scope, plan));
         if (plan.Spec.Backup.Bucket.Length > 0)
-            losses.Add($"The copies in bucket '{plan.Spec.Backup.Bucket}' stay.");
+            losses.AddRange(await CopiesAsync(scope, plan));
 
         return losses;
     }
@@ -98,6 +100,16 @@ internal sealed class TeardownOperation : Operation
         var nodes = waits.Select(wait => wait.Subject)
             .Where(name => prefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal)));
         return Task.FromResult(WaitChain.OfTeardown([.. nodes], waits));
+    }
+
+    private static async Task<IEnumerable<string>> CopiesAsync(OperationScope scope, ClusterPlan plan)
+    {
+        var stay = $"The copies in bucket '{plan.Spec.Backup.Bucket}' stay.";
+        if (await scope.Get<EtcdBackups>().NewestAsync(plan.Name, scope.CancellationToken) is not { } newest)
+            return [stay];
+
+        var gaps = await BackupGaps.ReadAsync(await scope.OfClusterAsync(), [], copied: [newest]);
+        return [stay, .. gaps.Correct(newest).Warnings];
     }
 
     /// <summary>A broken cluster must not prevent its repair, so a failed look becomes a sentence.</summary>

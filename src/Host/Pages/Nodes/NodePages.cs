@@ -1,4 +1,4 @@
-using Masterplan.Activities.Health;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Access;
