@@ -119,14 +119,22 @@ internal sealed class Life
         }
 
         await RestAsync(history.End);
+        var backedUp = _scene.Now;
         await Takeover.CheckAsync(_scene, _pacer, _plans);
-        if (_scene.Plan.Spec.Protected)
+        await TearDownAsync(history.Teardown);
+        if (await Comeback.CheckAsync(_scene, _pacer, backedUp))
+            await TearDownAsync(history.Teardown with { Strikes = [] });
+    }
+
+    private async Task TearDownAsync(Episode teardown)
+    {
+        if ((await _scene.Host.FindPlanAsync() ?? _scene.Plan).Spec.Protected)
         {
             await _scene.Terminal.TypeAsync($"unprotect {_scene.Name}");
             await _pacer.StayAsync(TimeSpan.FromMinutes(2));
         }
 
-        await PlayAsync(history.Teardown);
+        await PlayAsync(teardown);
     }
 
     /// <summary>Wakes from time to time, so that the scheduled care must catch up.</summary>

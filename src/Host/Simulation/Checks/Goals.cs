@@ -148,7 +148,7 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
             "no API server runs",
         ["undelete", _, _, DatabaseTeam.Space, ..] =>
             scene.Database.MissingData(typed.Arguments.Contains("--revert-claim")),
-        ["undelete", ..] => NotUndeleted(),
+        ["undelete", _, _, WorstDayEvents.Space, ..] => NotUndeleted(),
         ["rotate", _, "--complete" or "--leak", ..] => OldTrust(nodes),
         ["teardown", ..] => Differences.Billed(scene).FirstOrDefault(),
         _ => null,

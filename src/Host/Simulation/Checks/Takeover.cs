@@ -44,7 +44,7 @@ internal static class Takeover
         return status.Health == HealthVerdict.Healthy ? null : $"the status is {status.Health}";
     }
 
-    private static async Task<bool> SucceedsAsync(Scene scene, Pacer pacer, string command)
+    public static async Task<bool> SucceedsAsync(Scene scene, Pacer pacer, string command)
     {
         var typed = await scene.Terminal.TypeAsync(command);
         scene.Story.Add("takeover", $"The operator runs {typed}.");

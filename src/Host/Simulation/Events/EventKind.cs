@@ -17,6 +17,7 @@ internal sealed record EventKind(string Name, Func<Scene, Random, Task<string?>>
         .. ApplicationEvents.All,
         .. WorstDayEvents.All,
         VolumeEvents.DataLost,
+        .. LossEvents.All,
         RegistryEvents.PullsRefused,
         .. UsersWorkflowEvents.All,
         EditEvents.AbruptEnds,

@@ -1,0 +1,36 @@
+using Masterplan.Host.Simulation.Actors;
+
+namespace Masterplan.Host.Simulation.Checks;
+
+/// <summary>The teardown was a mistake. The bucket must bring the data back.</summary>
+internal static class Comeback
+{
+    /// <summary>True if a cluster may exist again. That takes long, so only every eighth history tries each way.</summary>
+    public static async Task<bool> CheckAsync(Scene scene, Pacer pacer, DateTimeOffset backedUp)
+    {
+        if (scene.Internet.Bucket is not { } bucket || scene.History.Seed % 8 < 6)
+            return false;
+
+        if (scene.Workloads.Writes.Find(write => write.At < backedUp).Name is not { } written)
+            return false;
+
+        var name = scene.Name;
+        string[] commands = scene.History.Seed % 8 == 6
+            ? [$"backup {name} --fetch {bucket}", $"restore {name}"]
+            :
+            [
+                $"bootstrap {name} --spec {scene.Terminal.Write(scene.History.Spec, "new.yaml")}",
+                $"undelete {name} --namespace {Workloads.Space} --object configmap/{written} --bucket {bucket}",
+            ];
+        foreach (var command in commands)
+        {
+            if (!await Takeover.SucceedsAsync(scene, pacer, command))
+                return true;
+        }
+
+        if (scene.Workloads.Find("configmaps", written) is null)
+            scene.Break(Promise.Takeover, $"The ConfigMap '{written}' has not returned after the teardown.");
+
+        return true;
+    }
+}
