@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Masterplan.Activities.Applications;
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Drills;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
@@ -85,6 +86,27 @@ internal sealed class ObjectWriter(ClusterScope scope, KubernetesApi api)
         }
 
         bool IsCreated(SavedObject one) => made.Contains(Creation(one).Data);
+    }
+
+    /// <summary>A StatefulSet creates its claim again with the size of its template, which may be too small.</summary>
+    public async Task RequestWholeVolumeAsync(SavedObject claim)
+    {
+        var token = scope.CancellationToken;
+        var volume = await api.GetAsync($"{BoundClaim.Volumes}/{ClaimFate.VolumeOf(claim.Content)}", token);
+        var size = volume.String("spec.capacity.storage");
+        if (volume is null || size == claim.Content.String("spec.resources.requests.storage"))
+            return;
+
+        var resources = new JsonObject { ["requests"] = new JsonObject { ["storage"] = size } };
+        var patch = new JsonObject { ["spec"] = new JsonObject { ["resources"] = resources } };
+        try
+        {
+            await api.TryPatchAsAsync(Manager, claim.Path, patch, token);
+        }
+        catch (KubernetesException refusal) when (!refusal.IsTransient)
+        {
+            scope.Warn($"{claim} requests less than the {size} of its volume. {refusal.Message}");
+        }
     }
 
     /// <summary>Returns a warning if the result differs from the backup.</summary>

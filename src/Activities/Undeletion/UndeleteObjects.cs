@@ -145,6 +145,8 @@ public sealed class UndeleteObjects : ClusterActivity, IPreviewed
             return null;
 
         await writer.ReturnOwnersAsync(saved);
+        foreach (var claim in plan.Rebound)
+            await writer.RequestWholeVolumeAsync(claim);
         writer.ThrowRefusals();
         var unbound = plan.Unbound ?? plan.Restored.FirstOrDefault()?.Claim;
         return unbound is null ? null : Progress.NotYet($"{unbound} is not bound to its restored volume yet");

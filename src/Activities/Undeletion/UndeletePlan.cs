@@ -32,6 +32,9 @@ internal sealed class UndeletePlan
     /// <summary>A claim that waits for its restored volume.</summary>
     public SavedObject? Unbound { get; private set; }
 
+    /// <summary>The claims that have their restored volume, as the cluster has them now.</summary>
+    public List<SavedObject> Rebound { get; } = [];
+
     public List<string> Warnings { get; } = [];
 
     /// <summary>An object whose deletion has not ended yet.</summary>
@@ -130,6 +133,9 @@ internal sealed class UndeletePlan
         var isReverted = _request.Reverted.Contains(saved.Name);
         if ((isRestored || isReverted) && live.String("status.phase") != "Bound")
             Unbound ??= saved;
+        else if (isRestored)
+            Rebound.Add(saved with { Content = live });
+
         if (isRestored)
             return;
 

@@ -130,6 +130,7 @@ public sealed class VolumeDriver(ApiCluster cluster)
         cluster.Objects.Change("persistentvolumeclaims", claim, value =>
         {
             value.Make("spec")["volumeName"] = volume.Name();
+            value.Make("spec")["storageClassName"] ??= volume.Text("spec", "storageClassName");
             value["status"] = Json.Of(("phase", "Bound"));
         });
     }
