@@ -77,7 +77,8 @@ public sealed class WaitForApproval : NamedClusterActivity, ISucceedsInPreview, 
         $"`masterplan approvals approve {approval.Id}` or `masterplan approvals reject {approval.Id}` decides, "
         + $"until {approval.ExpiresAt.UtcDateTime:yyyy-MM-dd HH:mm} UTC.";
 
-    internal static async Task AnnounceAsync(ActivityExecutionContext context, Approval approval, CancellationToken cancellationToken)
+    internal static async Task AnnounceAsync(
+        ActivityExecutionContext context, Approval approval, CancellationToken cancellationToken)
     {
         const string Announced = "Announced";
         if (context.GetProperty<string>(Announced) == approval.Id)

@@ -20,12 +20,15 @@ internal sealed record BackupGaps
     /// <summary>Sentences about the places that did not answer.</summary>
     public List<string> Unchecked { get; init; } = [];
 
-    /// <summary>Looks for the snapshots of the first backups, and for the bucket's copies of the second.</summary>
+    /// <summary>
+    /// Looks for the snapshots of the first backups, and for the bucket's copies of the second.
+    /// </summary>
     public static async Task<BackupGaps> ReadAsync(
         ClusterScope scope, IEnumerable<EtcdBackup> backups, IReadOnlyList<EtcdBackup> copied)
     {
         var ofCopies = Patience + TimeSpan.FromSeconds(copied.Count / 10);
-        var snapshots = Observed.ReadAsync(scope, "The snapshots", Patience, own => SnapshotsAsync(own, backups));
+        var snapshots =
+            Observed.ReadAsync(scope, "The snapshots", Patience, own => SnapshotsAsync(own, backups));
         var copies = await Observed.ReadAsync(scope, "The bucket", ofCopies, own => CopiesAsync(own, copied));
         var (missing, failure) = await snapshots;
         return new()
@@ -50,7 +53,8 @@ internal sealed record BackupGaps
         ? new(volume.Claim, Snapshot: null, "Exoscale no longer has its snapshot.")
         : volume;
 
-    private static async Task<HashSet<Guid>> SnapshotsAsync(ClusterScope scope, IEnumerable<EtcdBackup> backups)
+    private static async Task<HashSet<Guid>> SnapshotsAsync(
+        ClusterScope scope, IEnumerable<EtcdBackup> backups)
     {
         var recorded = backups.SelectMany(backup => backup.Volumes ?? [])
             .Select(volume => volume.Snapshot)
@@ -73,7 +77,8 @@ internal sealed record BackupGaps
         var address = BucketAddress.Of(scope.Plan.Spec, RequireCloud(scope).IsRehearsal)!;
         using var bucket = Bucket.Open(address, scope.Service<IServiceProvider>());
         var gaps = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
-        var options = new ParallelOptions { MaxDegreeOfParallelism = 8, CancellationToken = scope.CancellationToken };
+        var options =
+            new ParallelOptions { MaxDegreeOfParallelism = 8, CancellationToken = scope.CancellationToken };
         await Parallel.ForEachAsync(backups, options, async (backup, token) =>
         {
             try

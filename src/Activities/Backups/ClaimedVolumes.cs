@@ -12,7 +12,9 @@ internal static class ClaimedVolumes
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
-    /// <summary>Notes the claims for the plan of a restore. A backup must also work without the API.</summary>
+    /// <summary>
+    /// Notes the claims for the plan of a restore. A backup must also work without the API.
+    /// </summary>
     public static async Task<List<EtcdSnapshot>> NoteAsync(ClusterScope scope, List<EtcdSnapshot> snapshots)
     {
         if (!scope.Plan.Spec.AddOns.Volumes)
@@ -41,11 +43,13 @@ internal static class ClaimedVolumes
     /// <summary>A sentence for each claim that a restore would bring back without its volume.</summary>
     public static async Task<List<string>> LostSinceAsync(ClusterScope scope, EtcdBackup backup)
     {
-        const string Unknown = "Claims whose volumes were deleted since the backup return without their data.";
+        const string Unknown =
+            "Claims whose volumes were deleted since the backup return without their data.";
         if (backup.Of(EtcdCluster.Kubernetes).Claims is not { } claims)
             return scope.Plan.Spec.AddOns.Volumes ? [Unknown] : [];
 
-        var seen = await Observed.ReadAsync(scope, "The volumes", Patience, own => WithoutVolumeAsync(own, claims));
+        var seen =
+            await Observed.ReadAsync(scope, "The volumes", Patience, own => WithoutVolumeAsync(own, claims));
         return seen.Value?.ConvertAll(Describe) ?? [$"{Unknown} {seen.Reason}"];
 
         static string Describe(string claim) =>

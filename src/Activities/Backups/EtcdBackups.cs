@@ -279,7 +279,9 @@ public sealed record EtcdSnapshot(string Etcd, string Master, long Revision, lon
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasUncheckedKeys { get; init; }
 
-    /// <summary>By NAMESPACE/NAME of each bound claim: Exoscale's id of its volume. Null if not known.</summary>
+    /// <summary>
+    /// By NAMESPACE/NAME of each bound claim: Exoscale's id of its volume. Null if not known.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, Guid>? Claims { get; init; }
 

@@ -40,7 +40,10 @@ internal sealed class ClusterCopy(ClusterScope scope, Sandbox sandbox, long size
 
     /// <summary>The size is that of the snapshot. The image is pulled first: that may take longer than a silent copy lives.</summary>
     public static async Task<ClusterCopy> OpenAsync(
-        ClusterScope scope, long size, KubernetesVersion? other = null, IReadOnlyList<EncryptionKey>? keys = null)
+        ClusterScope scope,
+        long size,
+        KubernetesVersion? other = null,
+        IReadOnlyList<EncryptionKey>? keys = null)
     {
         var (node, memory) = await scope.Service<CopyPlaces>().TakeAsync(scope, size);
         var sandbox = new Sandbox(node, scope.Run, memory, scope.Clock, scope.CancellationToken);

@@ -6,7 +6,9 @@ namespace Masterplan.Activities.Scopes;
 /// <summary>The host knows whether a person has started a run. An Elsa server does not.</summary>
 internal interface ILossApprovals
 {
-    /// <summary>Throws <see cref="NotYetException"/> while a person has to decide. A no ends the run.</summary>
+    /// <summary>
+    /// Throws <see cref="NotYetException"/> while a person has to decide. A no ends the run.
+    /// </summary>
     Task RequireAsync(ClusterScope scope, DataLoss loss);
 }
 

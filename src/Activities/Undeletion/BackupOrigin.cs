@@ -60,7 +60,8 @@ internal sealed class StoredOrigin(ClusterScope scope, ClusterPlan owner) : IBac
         var backup = await _backups.FindAsync(owner.Name, id, scope.CancellationToken);
         return new(backup, owner, scope.Secrets.EncryptionKeys(owner.Name), ReadAsync);
 
-        Task<byte[]> ReadAsync(int part) => Task.FromResult(_backups.Read(backup, EtcdCluster.Kubernetes, part));
+        Task<byte[]> ReadAsync(int part) =>
+            Task.FromResult(_backups.Read(backup, EtcdCluster.Kubernetes, part));
     }
 
     public void Dispose()

@@ -41,7 +41,8 @@ internal sealed class SavedObjects
         OtherCluster ??= open.Owner;
         var (saved, running) = (open.Backup.Version, target.Spec.Kubernetes.Version);
         if (KubernetesVersion.Parse(saved).Minor > KubernetesVersion.Parse(running).Minor)
-            Unreadable.Add($"This cluster runs {running}, and drops the kinds and fields that only {saved} knows.");
+            Unreadable.Add(
+                $"This cluster runs {running}, and drops the kinds and fields that only {saved} knows.");
     }
 
     public void NoteUnreadable(Reading reading, EtcdBackup backup) =>
@@ -128,14 +129,16 @@ internal sealed class BackupReader(IServiceProvider services, TimeProvider clock
         }
     }
 
-    private async Task<SavedObjects> SearchAsync(ClusterScope scope, UndeleteRequest request, List<string> candidates)
+    private async Task<SavedObjects> SearchAsync(
+        ClusterScope scope, UndeleteRequest request, List<string> candidates)
     {
         using var origin = await IBackupOrigin.OfAsync(scope, request);
         var (saved, lacking) = (new SavedObjects(), request.Names.ToList());
         SavedObjects? onlyNamespace = null;
         foreach (var id in candidates)
         {
-            var selection = new Selection(request.Namespace, lacking) { Backup = id, Reverted = request.Reverted };
+            var selection =
+                new Selection(request.Namespace, lacking) { Backup = id, Reverted = request.Reverted };
             if (await TryVisitAsync(scope, origin, selection, saved) is not { } open)
                 continue;
 
@@ -174,7 +177,8 @@ internal sealed class BackupReader(IServiceProvider services, TimeProvider clock
         saved.IsWholeNamespace = true;
         saved.Releases.AddRange(SavedRelease.Of(saved));
         if (saved.Releases.Exists(release => release.Unread.Count > 0))
-            saved.NoteUnreadable(await VisitAsync(scope, open, new OutsideObjects(saved.Releases)), open.Backup);
+            saved.NoteUnreadable(
+                await VisitAsync(scope, open, new OutsideObjects(saved.Releases)), open.Backup);
 
         var outside = saved.Releases.SelectMany(release => release.Outside);
         var taken = saved.Objects.Select(one => one.Path).ToHashSet();
@@ -185,7 +189,8 @@ internal sealed class BackupReader(IServiceProvider services, TimeProvider clock
     private static IEnumerable<ConfigurationFault> NotFound(
         UndeleteRequest request, List<ObjectName> lacking, List<string> searched)
     {
-        var lacks = searched is [var one] ? $"Backup {one} does not have" : $"None of the {searched.Count} backups has";
+        var lacks =
+            searched is [var one] ? $"Backup {one} does not have" : $"None of the {searched.Count} backups has";
         if (lacking.Count == 0)
             return [new("namespace", $"{lacks} the namespace '{request.Namespace}'.")];
 

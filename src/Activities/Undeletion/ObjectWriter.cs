@@ -88,7 +88,9 @@ internal sealed class ObjectWriter(ClusterScope scope, KubernetesApi api)
         bool IsCreated(SavedObject one) => made.Contains(Creation(one).Data);
     }
 
-    /// <summary>A StatefulSet creates its claim again with the size of its template, which may be too small.</summary>
+    /// <summary>
+    /// A StatefulSet creates its claim again with the size of its template, which may be too small.
+    /// </summary>
     public async Task RequestWholeVolumeAsync(SavedObject claim)
     {
         var token = scope.CancellationToken;

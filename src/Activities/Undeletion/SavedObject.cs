@@ -89,7 +89,8 @@ internal sealed record SavedObject(ApiResource Resource, JsonObject Content)
         _ => 4,
     };
 
-    public bool PointsAtStorage => Resource.Name is Volumes or "volumesnapshotcontents.snapshot.storage.k8s.io";
+    public bool PointsAtStorage =>
+        Resource.Name is Volumes or "volumesnapshotcontents.snapshot.storage.k8s.io";
 
     private bool IsCustomized =>
         (Content["imagePullSecrets"] ?? Content["automountServiceAccountToken"] ?? Metadata["annotations"]) != null;
@@ -152,7 +153,9 @@ internal sealed record SavedObject(ApiResource Resource, JsonObject Content)
         return item;
     }
 
-    /// <summary>Without a Service's address, and without the retention that the first cluster's backups need.</summary>
+    /// <summary>
+    /// Without a Service's address, and without the retention that the first cluster's backups need.
+    /// </summary>
     public SavedObject ForOtherCluster()
     {
         var hasAddress = Resource.Name == "services" && Content.String("spec.clusterIP") != "None";

@@ -28,10 +28,12 @@ public sealed class UndeleteObjects : ClusterActivity, IPreviewed
 
     [Input(
         DisplayName = "From",
-        Description = "The cluster that took the backup. Only an admin's run of object-undelete may name another.")]
+        Description =
+            "The cluster that took the backup. Only an admin's run of object-undelete may name another.")]
     public Input<string> From { get; set; } = new("");
 
-    [Input(DisplayName = "Bucket", Description = "The address of the bucket that has the backup. Also needs an admin.")]
+    [Input(
+        DisplayName = "Bucket", Description = "The address of the bucket that has the backup. Also needs an admin.")]
     public Input<string> Bucket { get; set; } = new("");
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
@@ -78,7 +80,9 @@ public sealed class UndeleteObjects : ClusterActivity, IPreviewed
             await scope.DescribeAsync($"{fate}");
     }
 
-    /// <summary>Only the operation's own start checks the role. Operators may run any other workflow.</summary>
+    /// <summary>
+    /// Only the operation's own start checks the role. Operators may run any other workflow.
+    /// </summary>
     private static async Task RequireAdminAsync(ClusterScope scope, UndeleteRequest request)
     {
         if (!request.IsForeign(scope.Cluster) || scope.FindService<IUsersRuns>() is not { } runs)

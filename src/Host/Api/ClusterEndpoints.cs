@@ -235,8 +235,10 @@ internal static class ClusterEndpoints
         CancellationToken cancellationToken) =>
         Results.Ok(certificates.List(await registry.PlanAsync(name, cancellationToken)).Select(CertificateLine.Of));
 
-    private static async Task<IResult> BackupsAsync(string name, BackupHistory backups, HttpContext context) =>
-        Results.Ok(await backups.CheckAsync(new(context.RequestServices, RunInput.Of(name), context.RequestAborted)));
+    private static async Task<IResult> BackupsAsync(
+        string name, BackupHistory backups, HttpContext context) =>
+        Results.Ok(
+            await backups.CheckAsync(new(context.RequestServices, RunInput.Of(name), context.RequestAborted)));
 
     private static async Task<IResult> DiffAsync(string name, string id, HttpContext context)
     {

@@ -33,7 +33,8 @@ internal static class LossesEndpoint
             ?? throw new RequestRefusedException(Workflow, $"'{query[Workflow]}' is none of {Ids}.");
         var values = operation.Inputs.Select(one => (one, (object?)((string?)query[one.Path] ?? one.Default)));
         var input = RunInput.Of(name, values);
-        await runs.CheckAsync(operation.Id, input, context.User.IsAtLeast(AccessRole.Admin), context.RequestAborted);
+        await runs.CheckAsync(
+            operation.Id, input, context.User.IsAtLeast(AccessRole.Admin), context.RequestAborted);
         return (await previews.ReadAsync(operation, input, context.RequestAborted)).Losses;
     }
 

@@ -50,13 +50,15 @@ internal sealed class TriggerStarter(IServiceProvider services, ClusterChecks ch
         if (spec.Triggers.Count == 0)
             return [];
 
-        var published = await Get<IWorkflowDefinitions>().ListAsync(VersionOptions.Published, cancellationToken);
+        var published =
+            await Get<IWorkflowDefinitions>().ListAsync(VersionOptions.Published, cancellationToken);
         var calls = new WorkflowCalls(published.Select(workflow => workflow.Document));
         var known = (current?.Triggers ?? []).Select(trigger => trigger.Workflow).ToHashSet();
         return
         [
             .. from trigger in spec.Triggers
-               let id = published.FirstOrDefault(one => IsNamed(one, trigger))?.DefinitionId ?? trigger.Workflow
+               let id =
+                   published.FirstOrDefault(one => IsNamed(one, trigger))?.DefinitionId ?? trigger.Workflow
                where Operation.All.Any(one => IsWorthWarning(one, trigger) && calls.Reaches(id, one.Id))
                select $"triggers: Nobody confirms the losses of '{trigger.Name}', "
                    + "so its run waits for an approval before it gives up data.",
@@ -79,7 +81,8 @@ internal sealed class TriggerStarter(IServiceProvider services, ClusterChecks ch
         if (Operation.Find(trigger.Spec.Workflow) is { } operation)
         {
             var inputs = InputsOf(operation, trigger.Spec, occurrence);
-            var request = new OperationRequest(operation.Id, cluster, inputs, key, caller) { IsUnconfirmed = true };
+            var request =
+                new OperationRequest(operation.Id, cluster, inputs, key, caller) { IsUnconfirmed = true };
             return await Get<IOperations>().StartAsync(request, cancellationToken);
         }
 
@@ -120,7 +123,8 @@ internal sealed class TriggerStarter(IServiceProvider services, ClusterChecks ch
         var declared = await Get<WorkflowWalk>().InputsOfAsync(operation, cancellationToken);
         var input = RunInputReader.Read(operation, declared, InputsOf(operation, trigger, example), cluster);
         if (operation.RefusalOfOperator(input) is { } refusal)
-            throw new ConfigurationException("The trigger", refusal.Path, "Only an admin in person may start it.");
+            throw new ConfigurationException(
+                "The trigger", refusal.Path, "Only an admin in person may start it.");
     }
 
     private async Task<StartRequest> PrepareAsync(

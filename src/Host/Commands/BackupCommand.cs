@@ -129,7 +129,8 @@ internal static class BackupCommand
     private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         var name = parsed.GetValue(CommonOptions.Cluster)!;
-        await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.IfThere, cancellationToken);
+        await using var host =
+            await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.IfThere, cancellationToken);
         var backups = await host.GetAsync<IReadOnlyList<EtcdBackup>>(parsed.ClusterPath("/backups"), cancellationToken);
         parsed.Print(backups, () => Write(name, backups));
         return ExitCodes.Success;

@@ -50,7 +50,8 @@ internal sealed class UndeleteOperation : Operation
     };
 
     public static OperationInput From { get; } = new(
-        "From", InputKind.Text, "Take the objects from this cluster's backup, with their Secrets. Needs an admin.")
+        "From", InputKind.Text,
+        "Take the objects from this cluster's backup, with their Secrets. Needs an admin.")
     {
         ValueName = "CLUSTER",
         Label = "From the backup of this other cluster, with its Secrets (admins only)",
@@ -58,7 +59,8 @@ internal sealed class UndeleteOperation : Operation
     };
 
     public static OperationInput Bucket { get; } = new(
-        "Bucket", InputKind.Text, "Read the backup from this bucket. Needs an admin, and the backup's key ring.")
+        "Bucket", InputKind.Text,
+        "Read the backup from this bucket. Needs an admin, and the backup's key ring.")
     {
         ValueName = "URL",
         Label = "From the bucket at this address (admins only)",
@@ -75,7 +77,8 @@ internal sealed class UndeleteOperation : Operation
 
     public override int Rank => 83;
 
-    public override IReadOnlyList<OperationInput> Inputs => [Namespace, Objects, Backup, RevertClaims, From, Bucket];
+    public override IReadOnlyList<OperationInput> Inputs =>
+        [Namespace, Objects, Backup, RevertClaims, From, Bucket];
 
     public override Consent Consent => Consent.Losses;
 

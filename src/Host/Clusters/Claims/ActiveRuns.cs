@@ -28,7 +28,8 @@ internal sealed class ActiveRuns(
     private static readonly TimeSpan Quiet = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// Oldest first, with the runs that schedules dispatched, without soaks and asking runs. Users' runs come last.
+    /// Oldest first, with the runs that schedules dispatched, without soaks and asking runs.
+    /// Users' runs come last.
     /// Without a cluster, those of all, but not users' runs.
     /// </summary>
     public async Task<IReadOnlyList<WorkflowInstance>> ListAsync(string? cluster, CancellationToken cancellationToken)
@@ -39,7 +40,9 @@ internal sealed class ActiveRuns(
         return [.. runs.Except(asking).Where(run => !IsSoaking(run)), .. ofUsers];
     }
 
-    /// <summary>A restore or teardown that waits for its approval before its first change blocks nothing.</summary>
+    /// <summary>
+    /// A restore or teardown that waits for its approval before its first change blocks nothing.
+    /// </summary>
     public async Task<List<WorkflowInstance>> AskingAsync(string cluster, CancellationToken token) =>
         await AskingAsync(await UnfinishedAsync(cluster, ClusterWorkflows.Ids, token), token);
 

@@ -105,7 +105,8 @@ internal sealed class LossApprovals(
     {
         try
         {
-            return await Operation.Find(run.DefinitionId)!.LossesAsync(new(services, RunInput.Of(run), token));
+            return await Operation.Find(run.DefinitionId)!
+                .LossesAsync(new(services, RunInput.Of(run), token));
         }
         catch (Exception fault) when (ClusterFaults.IsOfOneCluster(fault, token))
         {

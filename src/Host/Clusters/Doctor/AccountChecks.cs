@@ -15,7 +15,8 @@ internal sealed class AccountChecks(ClusterScope scope)
     private const string Policy = "the policy in docs/exoscale.md";
 
     /// <summary>An unknown zone has no address to ask, and a policy may allow only the cluster's zone.</summary>
-    private IExoscaleApi Cloud { get; set; } = scope.Service<IClouds>().Zone(KnownZones.FirstToAsk(scope.Plan.Spec));
+    private IExoscaleApi Cloud { get; set; } =
+        scope.Service<IClouds>().Zone(KnownZones.FirstToAsk(scope.Plan.Spec));
 
     private CancellationToken Token => scope.CancellationToken;
 

@@ -99,7 +99,8 @@ internal static class CareConditions
     private static IEnumerable<Condition> OfCloud(ClusterStatus status)
     {
         var (name, backup) = (status.Cluster, status.Backup);
-        if (backup is { CopyFailure: null, Last: { } last } && backup.Gaps.Copies.TryGetValue(last, out var gap))
+        if (backup is { CopyFailure: null, Last: { } last }
+            && backup.Gaps.Copies.TryGetValue(last, out var gap))
         {
             var copy = Due("bucket-copy", "The bucket lacks the last backup", gap)
                 .AdviseCommand($"backup {name}", "takes and copies another");
@@ -111,8 +112,10 @@ internal static class CareConditions
 
         if (backup.LostVolumes.Count > 0)
         {
-            var lost = Due("lost-volumes", "Claims have lost their volumes", string.Join(' ', backup.LostVolumes));
-            yield return lost with { IsGrave = true, Alert = $"Claims of cluster '{name}' have lost their volumes" };
+            var lost =
+                Due("lost-volumes", "Claims have lost their volumes", string.Join(' ', backup.LostVolumes));
+            var alert = $"Claims of cluster '{name}' have lost their volumes";
+            yield return lost with { IsGrave = true, Alert = alert };
         }
     }
 

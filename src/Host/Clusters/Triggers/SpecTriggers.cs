@@ -25,7 +25,8 @@ internal interface ITriggerStarter
     Task CheckAsync(ClusterSpec spec, ClusterSpec? current, CancellationToken cancellationToken);
 
     /// <summary>For the spec's plan: the triggers whose runs may wait for an approval.</summary>
-    Task<List<string>> WarningsAsync(ClusterSpec spec, ClusterSpec? current, CancellationToken cancellationToken);
+    Task<List<string>> WarningsAsync(
+        ClusterSpec spec, ClusterSpec? current, CancellationToken cancellationToken);
 
     /// <summary>An occurrence starts one run, however often it is passed. A person passes none.</summary>
     Task<OperationStart> StartAsync(

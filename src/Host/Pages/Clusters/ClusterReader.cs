@@ -54,7 +54,8 @@ internal sealed class ClusterReader(ClusterRegistry registry, ClusterWatch watch
             SpecYaml = stored.LastKnown is null ? row.SpecYaml : stored.ToYaml(),
             Active = await ActiveAsync(cluster, cancellationToken),
             Timeline = entries,
-            Backups = [.. (await backups.ListAsync(name, cancellationToken)).Select(cluster.Backup.Gaps.Correct)],
+            Backups =
+                [.. (await backups.ListAsync(name, cancellationToken)).Select(cluster.Backup.Gaps.Correct)],
             NextWork = NextWork.Of(cluster, await SchedulePages.ListAsync(schedules, names, cancellationToken), now),
             Reboots = await reboots.FindAsync(cluster, occasion, cancellationToken),
             Actions = await actions.ListAsync(cluster, cancellationToken),

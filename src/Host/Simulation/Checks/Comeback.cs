@@ -5,7 +5,9 @@ namespace Masterplan.Host.Simulation.Checks;
 /// <summary>The teardown was a mistake. The bucket must bring the data back.</summary>
 internal static class Comeback
 {
-    /// <summary>True if a cluster may exist again. That takes long, so only every eighth history tries each way.</summary>
+    /// <summary>
+    /// True if a cluster may exist again. That takes long, so only every eighth history tries each way.
+    /// </summary>
     public static async Task<bool> CheckAsync(Scene scene, Pacer pacer, DateTimeOffset backedUp)
     {
         if (scene.Internet.Bucket is not { } bucket || scene.History.Seed % 8 < 6)

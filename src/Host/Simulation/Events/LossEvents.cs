@@ -19,7 +19,8 @@ internal static class LossEvents
 
     private static async Task<string?> RaiseAlarmAsync(Scene scene, Random random)
     {
-        if (scene.Runs.Active.Count > 0 || await scene.Terminal.StatusAsync() is not { Backup.Last: not null })
+        if (scene.Runs.Active.Count > 0
+            || await scene.Terminal.StatusAsync() is not { Backup.Last: not null })
             return null;
 
         await scene.Host.Services.GetRequiredService<IWorkflowDefinitions>().ImportAsync($$"""
@@ -46,7 +47,8 @@ internal static class LossEvents
 
     private static async Task<string?> DeleteSnapshotAsync(Scene scene, Random random)
     {
-        if (scene.Runs.Active.Count > 0 || scene.Database.Snapshots.Max(StringComparer.Ordinal) is not { } name)
+        if (scene.Runs.Active.Count > 0
+            || scene.Database.Snapshots.Max(StringComparer.Ordinal) is not { } name)
             return null;
 
         var id = scene.World.Resources().First(resource => resource.Name == name).Id;
