@@ -105,8 +105,8 @@ public sealed class LossApprovalTests
 
         (await remote.RunAsync("approvals", "show", id)).Output.ShouldContain("loses its data");
         (await remote.RunAsync("approvals", "reject", id)).ShouldSucceed();
-        await stage.UntilAsync(async () => await stage.StatusOfAsync(run) != "under way");
-        (await stage.StatusOfAsync(run)).ShouldBe("failed");
+        await stage.UntilAsync(async () => await stage.StatusOfAsync(run) is not ("under way" or "cancelling"));
+        (await stage.StatusOfAsync(run)).ShouldBe("cancelled");
     }
 
     private static string TriggerOf(string workflow, string inputs = "") =>

@@ -28,7 +28,9 @@ internal sealed class LossApprovals(
         if (!await runs.IsUnconfirmedAsync(context.WorkflowExecutionContext.Id, token))
             return;
 
-        var approval = await FindOrAskAsync(scope, loss);
+        var line = await runs.WithAncestorsAsync(context.WorkflowExecutionContext.Id, token);
+        var operation = line.FindLast(run => Operation.Ids.Contains(run.DefinitionId));
+        var approval = await FindOrAskAsync(scope, loss, operation);
         if (approval.Decision is null && await book.WhyVoidAsync(approval, token) is { } why)
             approval = await book.VoidAsync(approval, why, token);
 
@@ -42,10 +44,7 @@ internal sealed class LossApprovals(
         var person = approval.DecidedBy is null ? "" : $" by {approval.DecidedBy}";
         var decision = $"{approval.Decision}{person}. {approval.Reason}".TrimEnd();
         if (approval.Decision != Approval.Approved)
-        {
-            context.MakeFaultFinal();
-            throw new UnhandledOutcomeException(approval.Decision, decision);
-        }
+            throw await StopAsync(scope, operation, approval.Decision, decision);
 
         if (context.GetProperty<bool>(WaitsProperty))
             await ContinueAsync(scope, decision);
@@ -56,6 +55,20 @@ internal sealed class LossApprovals(
         context.SetProperty(WaitsProperty, true);
         DurableActivity.RenewDeadline(context);
         return new(progress.Waiting) { Progress = progress with { IsUnlimited = true } };
+    }
+
+    /// <summary>A failed child would only suspend its operation, which would keep its claims.</summary>
+    private async Task<Exception> StopAsync(
+        ClusterScope scope, WorkflowInstance? operation, string outcome, string decision)
+    {
+        if (operation is null || operation.Id == scope.Context.WorkflowExecutionContext.Id)
+        {
+            scope.Context.MakeFaultFinal();
+            return new UnhandledOutcomeException(outcome, decision);
+        }
+
+        await active.CancelAsync(operation.Id, scope.CancellationToken);
+        return new NotYetException(decision);
     }
 
     /// <summary>Other runs may have started while the question was open.</summary>
@@ -72,12 +85,11 @@ internal sealed class LossApprovals(
     }
 
     /// <summary>Outside an operation, each execution of a step asks for itself.</summary>
-    private async Task<Approval> FindOrAskAsync(ClusterScope scope, DataLoss loss)
+    private async Task<Approval> FindOrAskAsync(ClusterScope scope, DataLoss loss, WorkflowInstance? operation)
     {
         var (context, token) = (scope.Context, scope.CancellationToken);
-        var line = await runs.WithAncestorsAsync(context.WorkflowExecutionContext.Id, token);
-        var operation = line.FindLast(run => Operation.Ids.Contains(run.DefinitionId));
-        var asker = operation?.Id ?? $"{line[0].Id}/{context.Id}";
+        var instance = context.WorkflowExecutionContext.Id;
+        var asker = operation?.Id ?? $"{instance}/{context.Id}";
         var id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(asker + loss.Subject)))[..8];
         if (await book.FindAsync(scope.Cluster, id, token) is { } known)
             return known;
@@ -87,7 +99,7 @@ internal sealed class LossApprovals(
             Id = id,
             Cluster = scope.Cluster,
             Run = scope.Run,
-            Instance = line[0].Id,
+            Instance = instance,
             Step = scope.Step,
             Subject = loss.Subject,
             Plan = loss.Text,
