@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Masterplan.Bench.Backups;
 using Masterplan.Bench.Bootstrap;
 using Masterplan.Bench.Hosts;
 using Masterplan.Bench.Labs;
@@ -15,5 +16,6 @@ var root = new RootCommand("Measures Masterplan on this machine.")
     IdleBench.Create(), DrillBench.Create(), UndeleteBench.Create(), KubeadmBench.Create(),
     SimulateBench.Create(), ApplicationsBench.Create(), CommandsBench.Create(), ProbeBench.Create(),
     RunbookBench.Create(), ApplyBench.Create(), MutantsBench.Create(), VolumesBench.Create(), SelftestBench.Create(),
+    BackupYearBench.Create(), FetchBench.Create(),
 };
 return await root.Parse(args).InvokeAsync();

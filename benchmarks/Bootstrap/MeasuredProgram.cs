@@ -27,6 +27,15 @@ internal sealed class MeasuredProgram : IAsyncDisposable
 
     public Task<Measurement> BackUpAsync(double speed) => MeasureAsync("backup", [], speed, ChangesOfRun);
 
+    public async Task<Measurement> FetchOnNewHostAsync(string bucket)
+    {
+        Array.ForEach(Directory.GetFiles(Data, "masterplan.db*"), File.Delete);
+        var (measured, summary) = await WatchAsync(["backup", Cluster, "--fetch", bucket, "--data", Data, "--json"]);
+        return summary.GetProperty("backup").GetString() is { Length: > 0 }
+            ? measured
+            : throw new InvalidOperationException($"No backup was fetched: {summary}");
+    }
+
     public Task<Measurement> PlanAsync(double speed) => MeasureAsync("plan", ["--spec", spec], speed, summary => summary.GetProperty("steps").GetArrayLength());
 
     /// <summary>One reading of the cluster. A reading that gives up on nodes would look cheap, so the cluster must be healthy.</summary>
