@@ -328,15 +328,23 @@ hooks: []
 backup:
   # A backup is taken when the last one is older than this many hours, 0 to 720; 0 takes none by schedule.
   everyHours: 24
-  # How many backups are kept, 1 to 100; the oldest go.
+  # Between those full backups, etcd alone is saved this often: a multiple of 15, or 0 for never.
+  everyMinutes: 0
+  # How many of the newest backups are kept, 1 to 100. As many full backups are kept too.
   keep: 7
+  # For how many hours one backup each is kept in addition.
+  keepHourly: 0
+  # For how many days one backup each is kept in addition.
+  keepDaily: 0
+  # For how many weeks one backup each is kept in addition.
+  keepWeekly: 0
   # A bucket (S3) that gets an encrypted copy of every backup, with all that a new Masterplan needs to take over the
   # cluster. Empty: backups are only in Masterplan's database.
   bucket: ""
   # The address of the bucket's server, as in https://s3.example.org. Empty: Exoscale's object storage in the cluster's
   # zone.
   endpoint: ""
-  # The claims that get a snapshot with each backup. The first matching entry applies.
+  # The claims that get a snapshot with each full backup. The first matching entry applies.
   volumes: []
 
 # The container images of nodes and add-ons. A cluster keeps its images until you name others or adopt newer defaults.

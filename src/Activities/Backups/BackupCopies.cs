@@ -28,7 +28,8 @@ public sealed class BackupCopies(
     internal EncryptedBucket Encrypted(Bucket bucket) => new(bucket, protector);
 
     /// <summary>Uploads the objects that the bucket lacks, and returns their backups.</summary>
-    internal async Task<List<string>> AddAsync(EncryptedBucket bucket, string cluster, CancellationToken token)
+    internal async Task<List<string>> AddAsync(
+        EncryptedBucket bucket, string cluster, CancellationToken token)
     {
         await Records.WriteAsync(bucket, cluster, token);
         var survey = await SurveyAsync(bucket, cluster, token);
@@ -63,16 +64,19 @@ public sealed class BackupCopies(
         return await new CopyPruning(survey, retention with { Local = copied }).TryAsync();
     }
 
-    internal async Task<CopySurvey> SurveyAsync(EncryptedBucket bucket, string cluster, CancellationToken token)
+    internal async Task<CopySurvey> SurveyAsync(
+        EncryptedBucket bucket, string cluster, CancellationToken token)
     {
         await using var database = await databases.CreateDbContextAsync(token);
-        var row = await database.Clusters.AsNoTracking().FirstOrDefaultAsync(row => row.Name == cluster, token)
+        var row =
+            await database.Clusters.AsNoTracking().FirstOrDefaultAsync(row => row.Name == cluster, token)
             ?? throw new ConfigurationException($"Cluster '{cluster}'", "", "It is not known.");
         return await new CopySurvey(bucket, row, token).ReadAsync();
     }
 
     /// <summary>A host that takes over has no reports of drills.</summary>
-    internal static async Task MarkProvenAsync(EncryptedBucket bucket, EtcdBackup backup, CancellationToken token)
+    internal static async Task MarkProvenAsync(
+        EncryptedBucket bucket, EtcdBackup backup, CancellationToken token)
     {
         var name = CopySurvey.NameOf(backup.Cluster, backup.Id, CopySurvey.Proof);
         if (await bucket.Plain.FindAsync(name, version: null, token) is null)
@@ -90,9 +94,14 @@ public sealed class BackupCopies(
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
         var search = new CopySearch(bucket, cluster, clock.GetUtcNow(), cancellationToken);
         var (backup, _, records) =
-            await search.FindAsync(id, manifest => DownloadAsync(bucket, database, manifest, cancellationToken));
+            await search.FindAsync(
+                id, manifest => DownloadAsync(bucket, database, manifest, cancellationToken));
 
-        var isNew = !await database.Clusters.AnyAsync(row => row.Name == cluster, cancellationToken);
+        var known = await RecordQueries.Of(database).Cluster(database, cluster, cancellationToken);
+        if (known?.CreatedAt > records.Cluster.CreatedAt.AddSeconds(1))
+            bucket.Note($"Backup {backup.Id} belongs to an earlier cluster of this name, which had other keys.");
+
+        var isNew = known is null;
         if (isNew)
             await (await NewestRecordsAsync(bucket, records, cancellationToken)).ReplaceAsync(database, secrets, cancellationToken);
 
@@ -108,7 +117,7 @@ public sealed class BackupCopies(
     internal async Task<bool> HasAsync(Bucket bucket, EtcdBackup backup, CancellationToken cancellationToken)
     {
         var folder = EtcdBackups.FolderOf(backup.Cluster, backup.Id);
-        var names = await bucket.ListAsync($"{folder}/", cancellationToken);
+        var names = await Encrypted(bucket).ListAsync($"{folder}/", cancellationToken);
         var name = CopySurvey.NameOf(backup.Cluster, backup.Id, CopySurvey.Manifest);
         if (!names.Contains(name))
             return false;
@@ -185,7 +194,8 @@ public sealed class BackupCopies(
         EncryptedBucket bucket, ClusterDatabase database, BackupManifest manifest, CancellationToken token)
     {
         var (cluster, id) = (manifest.Backup.Cluster, manifest.Backup.Id);
-        var known = await database.Backups.FirstOrDefaultAsync(row => row.Cluster == cluster && row.Id == id, token);
+        var known =
+            await database.Backups.FirstOrDefaultAsync(row => row.Cluster == cluster && row.Id == id, token);
         if (known?.Snapshots is not null)
             return;
 

@@ -67,6 +67,11 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed, IMayFail
             if (await TakeAsync(scope, suffix, isBeforeRestore, triesAll: scope.Context.Get(MayFail)) is { } id)
                 return ContinueWithVolumes(scope.Context, id);
         }
+        catch (SecretException fault) when (own is { Footprint.IsInBackground: true })
+        {
+            // Each firing would leave another suspended run. The overdue backup raises the alert.
+            scope.Warn(fault.Message);
+        }
         catch (EtcdException) when (isBeforeRestore)
         {
             var survivors = await SurvivingData.FindAsync(scope, scope.Plan.Masters.Select(master => master.Name));
@@ -111,7 +116,8 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed, IMayFail
         await backups.CompleteAsync(scope.Cluster, id, snapshots, scope.CancellationToken);
         if (!isBeforeRestore && await BackupLosses.MayPruneAsync(scope))
         {
-            var expired = await backups.PruneAsync(scope.Cluster, scope.Plan.Spec.Backup, scope.CancellationToken);
+            var expired =
+                await backups.PruneAsync(scope.Cluster, scope.Plan.Spec.Backup, scope.CancellationToken);
             scope.Context.JournalData["Deleted"] = string.Join(", ", expired);
         }
 
@@ -134,12 +140,7 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed, IMayFail
     private static async Task<bool> IsInterimAsync(ClusterScope scope)
     {
         var spec = scope.Plan.Spec.Backup;
-#if ELSA
-        var workflow = scope.Context.WorkflowExecutionContext.Workflow.Identity.DefinitionId;
-#else
-        var workflow = scope.Context.WorkflowExecutionContext.DefinitionId;
-#endif
-        if (spec.EveryMinutes == 0 || workflow != WorkflowIds.ScheduledBackup)
+        if (spec.EveryMinutes == 0 || !(await scope.FootprintAsync()).IsInBackground)
             return false;
 
         // The full backup of an interrupted attempt lacks its volumes.
@@ -148,15 +149,18 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed, IMayFail
         return BackupPace.Due(spec, earlier, scope.Clock.GetUtcNow()) != DueBackup.Full;
     }
 
-    private static async Task<List<EtcdSnapshot>> CheckKeysAsync(ClusterScope scope, List<EtcdSnapshot> snapshots)
+    private static async Task<List<EtcdSnapshot>> CheckKeysAsync(
+        ClusterScope scope, List<EtcdSnapshot> snapshots)
     {
         // The masters before the snapshot's own have just failed, so they are asked last.
-        var masters = (await scope.HeldAsync()).MasterAddresses(scope.Plan).Select(master => master.Key).ToList();
+        var masters =
+            (await scope.HeldAsync()).MasterAddresses(scope.Plan).Select(master => master.Key).ToList();
         var inOrder = masters.SkipWhile(master => master != snapshots[^1].Master).Union(masters);
         if (await BackupKeys.ConfirmAsync(scope, [.. inOrder]))
             return snapshots.ConvertAll(snapshot => snapshot with { HasUncheckedKeys = false });
 
-        scope.Warn("No master shows its encryption keys, so this backup may lack one. The last checked backup stays.");
+        scope.Warn(
+            "No master shows its encryption keys, so this backup may lack one. The last checked backup stays.");
         return snapshots;
     }
 

@@ -4,16 +4,21 @@ using Masterplan.Activities.Records;
 
 namespace Masterplan.Activities.Backups;
 
-/// <summary>The Secrets in a snapshot are encrypted with the masters' keys, and a restore has only the host's.</summary>
+/// <summary>
+/// The Secrets in a snapshot are encrypted with the masters' keys, and a restore has only the host's.
+/// </summary>
 internal static class BackupKeys
 {
     private const int LargestFile = 1 << 20;
 
-    /// <summary>The names of the master's keys that the host lacks. Null if its keys cannot be read.</summary>
+    /// <summary>
+    /// The names of the master's keys that the host lacks. Null if its keys cannot be read.
+    /// </summary>
     public static Task<List<string>?> LackingAsync(ClusterScope scope, INode master) =>
         OrNullAsync(async () =>
         {
-            var file = await master.ReadAsync(ControlPlaneFiles.Encryption, 0, LargestFile, scope.CancellationToken);
+            var file =
+                await master.ReadAsync(ControlPlaneFiles.Encryption, 0, LargestFile, scope.CancellationToken);
             var used = ControlPlaneFiles.KeysIn(file);
             var stored = EncryptionKey.Revive(scope.Secrets.EncryptionKeys(scope.Cluster));
             return used.Count == 0 ? null : [.. used.Except(stored).Select(key => key.Name)];

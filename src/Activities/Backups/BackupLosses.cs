@@ -10,7 +10,9 @@ namespace Masterplan.Activities.Backups;
 /// <summary>Which runs delete backups, and how their plans say so.</summary>
 internal static class BackupLosses
 {
-    /// <summary>An operation that takes a backup as a precaution deletes none, and so needs no consent.</summary>
+    /// <summary>
+    /// An operation that takes a backup as a precaution deletes none, and so needs no consent.
+    /// </summary>
     public static async Task<bool> MayPruneAsync(ClusterScope scope) =>
         ((await scope.FootprintAsync()).Duties & ~Duties.SaveData) == Duties.None;
 
@@ -60,7 +62,8 @@ internal static class BackupLosses
         || spec.KeepWeekly < stored.KeepWeekly;
 
     private static Task<BackupRetention> RetentionAsync(ClusterScope scope) =>
-        scope.Service<EtcdBackups>().RetentionAsync(scope.Cluster, scope.Plan.Spec.Backup, scope.CancellationToken);
+        scope.Service<EtcdBackups>().RetentionAsync(
+            scope.Cluster, scope.Plan.Spec.Backup, scope.CancellationToken);
 
     private static async Task<List<string>> ExpiredCopiesAsync(ClusterScope scope, BackupRetention retention)
     {
@@ -71,8 +74,11 @@ internal static class BackupLosses
         {
             using var bucket = Bucket.Open(address, scope.Service<IServiceProvider>());
             var copies = scope.Service<BackupCopies>();
-            var survey = await copies.SurveyAsync(copies.Encrypted(bucket), scope.Cluster, scope.CancellationToken);
-            return await new CopyPruning(survey, retention).ExpiredAsync().ToListAsync(scope.CancellationToken);
+            var survey =
+                await copies.SurveyAsync(copies.Encrypted(bucket), scope.Cluster, scope.CancellationToken);
+            return await new CopyPruning(survey, retention)
+                .ExpiredAsync()
+                .ToListAsync(scope.CancellationToken);
         }
         catch (BucketException fault)
         {

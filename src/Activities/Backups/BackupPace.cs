@@ -12,7 +12,9 @@ internal enum DueBackup
 
 internal static class BackupPace
 {
-    /// <summary>A backup begins after its schedule has fired, and would otherwise miss every second firing.</summary>
+    /// <summary>
+    /// A backup begins after its schedule has fired, and would otherwise miss every second firing.
+    /// </summary>
     private static readonly TimeSpan Slack = TimeSpan.FromMinutes(7);
 
     public static DueBackup Due(BackupSpec spec, IEnumerable<EtcdBackup> backups, DateTimeOffset now)

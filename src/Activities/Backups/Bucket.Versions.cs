@@ -1,6 +1,7 @@
 using System.Net;
 using Amazon.Runtime;
 using Amazon.S3.Model;
+using Masterplan.Activities.Backups;
 
 namespace Masterplan.Activities.Etcd.Backups;
 
@@ -25,13 +26,16 @@ public sealed partial class Bucket
         return [.. children.Where(child => child.Length > 0).Distinct()];
     }
 
-    /// <summary>Null if it does not exist. An oversized object is not downloaded, and appears empty.</summary>
+    /// <summary>
+    /// Null if it does not exist. An oversized object is not downloaded, and appears empty.
+    /// </summary>
     internal async Task<byte[]?> FindAsync(string name, string? version, CancellationToken token)
     {
         if (Simulated is not null)
             return Simulated.Find(name, version);
 
-        var request = new GetObjectRequest { BucketName = _address.Name, Key = KeyOf(name), VersionId = version };
+        var request =
+            new GetObjectRequest { BucketName = _address.Name, Key = KeyOf(name), VersionId = version };
         try
         {
             return await AskAsync(limited => DownloadAsync(request, LargestObject, limited), token);
@@ -118,5 +122,3 @@ public sealed partial class Bucket
             yield return new(NameOf(folder), Id: null);
     }
 }
-
-internal sealed record ObjectVersion(string Name, string? Id);

@@ -60,7 +60,8 @@ public sealed partial class Bucket : IDisposable
     public async Task<IReadOnlyList<string>> ListAsync(string prefix, CancellationToken cancellationToken) =>
         await ListAsync(prefix, delimiter: null, cancellationToken);
 
-    private async Task<List<string>> ListAsync(string prefix, string? delimiter, CancellationToken cancellationToken)
+    private async Task<List<string>> ListAsync(
+        string prefix, string? delimiter, CancellationToken cancellationToken)
     {
         if (Simulated is not null)
             return Simulated.List(prefix);
@@ -79,7 +80,8 @@ public sealed partial class Bucket : IDisposable
                 throw NotS3();
 
             var objects = page.S3Objects ?? [];
-            names.AddRange(objects.Select(found => found.Key).Concat(page.CommonPrefixes ?? []).Select(NameOf));
+            names.AddRange(
+                objects.Select(found => found.Key).Concat(page.CommonPrefixes ?? []).Select(NameOf));
             request.ContinuationToken = page.NextContinuationToken;
         }
         while (request.ContinuationToken is { Length: > 0 });
@@ -92,7 +94,8 @@ public sealed partial class Bucket : IDisposable
         if (Simulated is not null)
             return Simulated.Read(name);
 
-        return await DownloadAsync(new() { BucketName = _address.Name, Key = KeyOf(name) }, int.MaxValue, token);
+        return await DownloadAsync(
+            new() { BucketName = _address.Name, Key = KeyOf(name) }, int.MaxValue, token);
     }, cancellationToken);
 
     public async Task WriteAsync(string name, byte[] content, CancellationToken cancellationToken)

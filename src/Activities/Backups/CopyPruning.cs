@@ -16,7 +16,7 @@ internal sealed class CopyPruning(CopySurvey survey, BackupRetention retention)
     /// <summary>False if the bucket refuses deletions.</summary>
     public async Task<bool> TryAsync()
     {
-        await foreach (var id in ExpiredAsync().Concat(RemnantsAsync()))
+        await foreach (var id in ExpiredAsync().Concat(RemnantsAsync()).Take(MostAtOnce))
         {
             if (await survey.DecryptsAsync(id) && !await survey.TryDeleteAsync(id))
                 return false;
@@ -39,7 +39,8 @@ internal sealed class CopyPruning(CopySurvey survey, BackupRetention retention)
         var abandoned = retention.Now - EtcdBackups.Longest;
         foreach (var id in Unknown().Where(id => BackupIds.TimeOf(id) < abandoned))
         {
-            if (!await survey.HasAsync(id, CopySurvey.Manifest) && await survey.StateAsync(id) == CopyState.Incomplete)
+            if (!await survey.HasAsync(id, CopySurvey.Manifest)
+                && await survey.StateAsync(id) == CopyState.Incomplete)
                 yield return id;
         }
     }

@@ -5,11 +5,14 @@ using Masterplan.Activities.Steps;
 namespace Masterplan.Activities.Backups;
 
 /// <summary>Finds a backup in a bucket, also behind delete markers.</summary>
-internal sealed class CopySearch(EncryptedBucket bucket, string cluster, DateTimeOffset now, CancellationToken token)
+internal sealed class CopySearch(
+    EncryptedBucket bucket, string cluster, DateTimeOffset now, CancellationToken token)
 {
     private const int MostNamed = 20;
 
-    /// <summary>A search for the latest continues with an older one if the manifest or its use meets damage.</summary>
+    /// <summary>
+    /// A search for the latest continues with an older one if the manifest or its use meets damage.
+    /// </summary>
     public async Task<BackupManifest> FindAsync(string id, Func<BackupManifest, Task> use)
     {
         var isLatest = id == EtcdBackups.Latest;
@@ -19,7 +22,8 @@ internal sealed class CopySearch(EncryptedBucket bucket, string cluster, DateTim
         {
             try
             {
-                if (await ManifestAsync(one) is not { } manifest || (isLatest && manifest.Backup.IsBeforeRestore))
+                if (await ManifestAsync(one) is not { } manifest
+                    || (isLatest && manifest.Backup.IsBeforeRestore))
                     continue;
 
                 await use(manifest);
@@ -33,14 +37,16 @@ internal sealed class CopySearch(EncryptedBucket bucket, string cluster, DateTim
         }
 
         if (damage is not null)
-            throw new SecretException($"{damage.Message} Restore the key ring, or use another backup.", damage);
+            throw new SecretException(
+                $"{damage.Message} Restore the key ring, or use another backup.", damage);
 
         throw await AbsentAsync(ids);
     }
 
     private async Task<List<string>> IdsAsync()
     {
-        var children = await bucket.Plain.ChildrenAsync(EtcdBackups.FolderOf(cluster, ""), withDeleted: true, token);
+        var children =
+            await bucket.Plain.ChildrenAsync(EtcdBackups.FolderOf(cluster, ""), withDeleted: true, token);
         return [.. BackupCopies.NewestFirst(children.Where(child => BackupIds.TimeOf(child) is not null), now)];
     }
 

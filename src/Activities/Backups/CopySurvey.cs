@@ -11,11 +11,15 @@ internal enum CopyState
     Incomplete,
     Whole,
 
-    /// <summary>Damaged, foreign or newer. It counts for nothing, and is neither replaced nor deleted.</summary>
+    /// <summary>
+    /// Damaged, foreign or newer. It counts for nothing, and is neither replaced nor deleted.
+    /// </summary>
     Untouchable,
 }
 
-/// <summary>The live objects among a cluster's copies, and whether they are provably that cluster's.</summary>
+/// <summary>
+/// The live objects among a cluster's copies, and whether they are provably that cluster's.
+/// </summary>
 internal sealed partial class CopySurvey(EncryptedBucket bucket, ClusterRow cluster, CancellationToken token)
 {
     public const string Manifest = "manifest";
@@ -132,7 +136,8 @@ internal sealed partial class CopySurvey(EncryptedBucket bucket, ClusterRow clus
         }
         catch (MasterplanException fault) when (fault is SecretException or NewerCopyException)
         {
-            return Leave(fault is SecretException ? fault.Message : $"{subject} was written by a newer Masterplan.");
+            return Leave(
+                fault is SecretException ? fault.Message : $"{subject} was written by a newer Masterplan.");
         }
     }
 

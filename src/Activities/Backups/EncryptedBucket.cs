@@ -99,3 +99,5 @@ internal sealed class EncryptedBucket(Bucket bucket, IDataProtector protector)
         $"'{name}' in bucket '{bucket}' could not be decrypted. "
         + "It is damaged, or it needs another key ring than this machine's (MASTERPLAN_KEYS).");
 }
+
+internal sealed record ObjectVersion(string Name, string? Id);

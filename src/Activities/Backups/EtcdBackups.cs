@@ -182,7 +182,8 @@ public sealed class EtcdBackups(IDbContextFactory<ClusterDatabase> databases, IS
         return surplus;
     }
 
-    internal async Task<BackupRetention> RetentionAsync(string cluster, BackupSpec spec, CancellationToken token) =>
+    internal async Task<BackupRetention> RetentionAsync(
+        string cluster, BackupSpec spec, CancellationToken token) =>
         new(spec, clock.GetUtcNow(), await ListAsync(cluster, token))
         {
             Proven = await ProvenAsync(cluster, token),
@@ -194,7 +195,8 @@ public sealed class EtcdBackups(IDbContextFactory<ClusterDatabase> databases, IS
     {
         var name = $"{ClusterRegistry.DrillsOf(cluster)}reports/Proof";
         await using var database = await databases.CreateDbContextAsync(token);
-        var report = await database.Documents.AsNoTracking().FirstOrDefaultAsync(row => row.Name == name, token);
+        var report =
+            await database.Documents.AsNoTracking().FirstOrDefaultAsync(row => row.Name == name, token);
         return report is null ? null : (string?)JsonNode.Parse(report.Json)!["Backup"];
     }
 
@@ -208,7 +210,8 @@ public sealed class EtcdBackups(IDbContextFactory<ClusterDatabase> databases, IS
     /// <summary>Such a backup stays until the teardown, and does not count towards the number that the spec keeps.</summary>
     internal bool IsKept(string cluster, string id) => string.CompareOrdinal(id, MarkOf(cluster)) < 0;
 
-    private string MarkOf(string cluster) => Encoding.ASCII.GetString(secrets.Read(KeptBefore(cluster)) ?? []);
+    private string MarkOf(string cluster) =>
+        Encoding.ASCII.GetString(secrets.Read(KeptBefore(cluster)) ?? []);
 
     private static string KeptBefore(string cluster) => $"clusters/{cluster}/backups-kept-before";
 

@@ -88,7 +88,8 @@ internal static class VolumeBackup
         var sizes = claims.Select(claim => new ResourceQuantity(claim.Volume.String("spec.capacity.storage")));
         var gib = sizes.Sum(size => size.ToInt64()) >> 30;
         var spec = scope.Plan.Spec.Backup;
-        var kept = Math.Min(Math.Max(spec.Keep, spec.KeepDaily) + spec.KeepWeekly, SnapshotPruning.MostSnapshots);
+        var kept =
+            Math.Min(Math.Max(spec.Keep, spec.KeepDaily) + spec.KeepWeekly, SnapshotPruning.MostSnapshots);
         var (least, most) = (ClusterCost.OfVolume(gib), ClusterCost.OfVolume(gib * kept));
         await scope.DescribeAsync(gib == 0
             ? $"Snapshots of volumes cost about CHF {ClusterCost.OfVolume(1):0.00} a month for each GiB."

@@ -36,7 +36,8 @@ public sealed class DefragmentEtcd : ClusterActivity, IPreviewed, IOnlyChanges
     private static async Task<bool> FollowsInterimBackupAsync(ClusterScope scope)
     {
         var (cluster, run, token) = (scope.Cluster, scope.Run, scope.CancellationToken);
-        await using var database = await scope.Service<IDbContextFactory<ClusterDatabase>>().CreateDbContextAsync(token);
+        await using var database =
+            await scope.Service<IDbContextFactory<ClusterDatabase>>().CreateDbContextAsync(token);
         var taken = database.Backups.Where(row => row.Cluster == cluster && row.Run == run);
         return (await taken.Select(row => row.Id).ToListAsync(token)).Exists(BackupIds.IsInterim);
     }

@@ -9,7 +9,8 @@ internal static class BackupHistoryRules
 
     private const int Most = 100;
 
-    public static IEnumerable<ConfigurationFault> Faults(BackupSpec spec) => [.. OfPace(spec), .. OfCounts(spec)];
+    public static IEnumerable<ConfigurationFault> Faults(BackupSpec spec) =>
+        [.. OfPace(spec), .. OfCounts(spec)];
 
     private static IEnumerable<ConfigurationFault> OfPace(BackupSpec spec)
     {

@@ -129,7 +129,8 @@ public sealed record BackupSpec
     [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
     public int EveryHours { get; init; } = 24;
 
-    [Description("Between those full backups, etcd alone is saved this often: a multiple of 15, or 0 for never.")]
+    [Description(
+        "Between those full backups, etcd alone is saved this often: a multiple of 15, or 0 for never.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
     public int EveryMinutes { get; init; }
 

@@ -73,7 +73,7 @@ public sealed class BackupCopiesTests(BackupCopiesTests.Server server) : IClassF
         host.Clock.AdjustTime(old.Clock.GetUtcNow());
         var third = await TakeAsync(host);
         await CopiesOf(host).UpdateAsync(bucket, "demo", 2, Token);
-        (await bucket.ListAsync("clusters/demo/", Token)).Select(name => name.Split('/')[3]).Distinct().ShouldBe([second.Id, third.Id], ignoreOrder: true);
+        (await bucket.ListAsync("clusters/demo/backups/", Token)).Select(name => name.Split('/')[3]).Distinct().ShouldBe([second.Id, third.Id], ignoreOrder: true);
     }
 
     [Fact]

@@ -47,8 +47,24 @@ public sealed class BucketHistoryTests : IAsyncDisposable
         (await FetchOnNewHostAsync()).ShouldExitWith(2).Errors.ShouldContain("cannot list versions");
         _bucket.Denied = BucketRights.None;
 
-        (await FetchOnNewHostAsync()).ShouldSucceed().Summary["backup"].ShouldBe(good);
-        await RunAsync("backup demo --verify");
+        var fetched = (await FetchOnNewHostAsync()).ShouldSucceed().Summary;
+        fetched["backup"].ShouldBe(good);
+        fetched["notes"].ShouldContain($"Backup {damaged} was skipped");
+        (await RunAsync("backup demo --verify")).Summary["warnings"].ShouldBe("[]");
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task An_expired_copy_can_be_fetched_from_a_versioned_bucket_by_its_id()
+    {
+        _bucket.KeepsVersions = true;
+        await BuildAsync("keep: 1");
+        var (expired, newest) = (await BackUpAsync(), await BackUpAsync());
+        Copies.ShouldBe([newest]);
+
+        await RunAsync($"backup demo --fetch {_server}/backups/rehearsal --backup {expired}");
+
+        (await LocalAsync()).ShouldBe([expired, newest]);
     }
 
     [Fact]
@@ -90,6 +106,8 @@ public sealed class BucketHistoryTests : IAsyncDisposable
         (await RunAsync("backup demo")).Summary["warnings"].ShouldContain("another cluster of this name");
 
         Copies.ShouldContain(earlier);
+        var fetched = await RunAsync($"backup demo --fetch {_server}/backups/rehearsal --backup {earlier}");
+        fetched.Summary["notes"].ShouldContain("earlier cluster");
     }
 
     [Fact]
@@ -146,6 +164,8 @@ public sealed class BucketHistoryTests : IAsyncDisposable
         var good = await BackUpAsync();
         await ReplaceKeyAsync("demo-master-3");
 
+        _stage.Pass(TimeSpan.FromDays(1));
+        await RunAsync("schedules run cluster-backup");
         var refused = (await _stage.RunAsync("backup", "demo")).ShouldExitWith(3);
 
         refused.Incidents.ShouldHaveSingleItem().ShouldContain("lacks an encryption key");

@@ -26,8 +26,10 @@ internal sealed class SourceChecks(ClusterScope scope)
         if (BucketAddress.Of(Spec, isRehearsal: false) is not { } bucket || bucket.Region != Spec.Zone)
             return lines;
 
-        var message = $"Bucket '{bucket.Name}' is in the cluster's zone {Spec.Zone}, so both are lost together.";
-        const string Remedy = "Create a bucket in another zone, and name it in backup.bucket and backup.endpoint.";
+        var message =
+            $"Bucket '{bucket.Name}' is in the cluster's zone {Spec.Zone}, so both are lost together.";
+        const string Remedy =
+            "Create a bucket in another zone, and name it in backup.bucket and backup.endpoint.";
         return [.. lines, Warning("bucket zone", message, Remedy)];
     }
 

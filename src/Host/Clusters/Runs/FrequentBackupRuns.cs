@@ -6,18 +6,23 @@ using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Runs;
 
-/// <summary>A backup every 15 minutes makes 35,000 runs a year, so such a run expires with its backup.</summary>
-internal sealed class FrequentBackupRuns(IWorkflowInstances instances, ClusterRegistry registry, EtcdBackups backups)
+/// <summary>
+/// A backup every 15 minutes makes 35,000 runs a year, so such a run expires with its backup.
+/// </summary>
+internal sealed class FrequentBackupRuns(
+    IWorkflowInstances instances, ClusterRegistry registry, EtcdBackups backups)
 {
     private const int MostRead = 2_000;
 
-    public async Task<List<WorkflowInstance>> ExpiredAsync(DateTimeOffset endedBefore, CancellationToken token)
+    public async Task<List<WorkflowInstance>> ExpiredAsync(
+        DateTimeOffset endedBefore, CancellationToken token)
     {
         var withBackup = new Dictionary<string, HashSet<string>>(StringComparer.Ordinal);
         foreach (var cluster in await registry.ListAsync(token))
         {
             if (cluster.ReadSpec().LastKnown?.Backup.EveryMinutes > 0)
-                withBackup[cluster.Name] = [.. (await backups.ListAsync(cluster.Name, token)).Select(one => one.Run)];
+                withBackup[cluster.Name] =
+                    [.. (await backups.ListAsync(cluster.Name, token)).Select(one => one.Run)];
         }
 
         if (withBackup.Count == 0)

@@ -18,7 +18,8 @@ internal sealed record NextWork(string Name, DateTimeOffset? At, string? Remark 
         if (cluster.Backup.EveryHours == 0)
             work.Add(new("Backup", null, "switched off"));
         else
-            work.Add(Due<BackupOperation>("Backup", cluster.Backup.TakenAt?.Add(cluster.Backup.Pace) ?? now, schedules));
+            work.Add(
+                Due<BackupOperation>("Backup", cluster.Backup.TakenAt?.Add(cluster.Backup.Pace) ?? now, schedules));
         foreach (var window in cluster.Maintenance)
             work.Add(Due<MaintenanceOperation>($"Reboots of {window.Role}s", window.Opens, schedules));
         if (cluster.CertificateDays is { } days && cluster.Maintenance is [var masters, ..])

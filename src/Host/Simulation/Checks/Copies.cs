@@ -2,7 +2,9 @@ using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Simulation.Checks;
 
-/// <summary>Foreign objects in the bucket stay, and so does the copy that has passed the last drill.</summary>
+/// <summary>
+/// Foreign objects in the bucket stay, and so does the copy that has passed the last drill.
+/// </summary>
 internal sealed class Copies(Scene scene, MemoryBucket bucket)
 {
     private const string Proof = "/proven";
@@ -19,8 +21,12 @@ internal sealed class Copies(Scene scene, MemoryBucket bucket)
 
     public void NoteUpload(string path)
     {
-        if (path.EndsWith(Proof, StringComparison.Ordinal))
-            _proven = $"{path[..^Proof.Length]}/manifest";
+        if (!path.EndsWith(Proof, StringComparison.Ordinal))
+            return;
+
+        // A drill also reads behind delete markers.
+        var manifest = $"{path[..^Proof.Length]}/manifest";
+        _proven = bucket.Objects.ContainsKey(manifest) ? manifest : null;
     }
 
     public bool IsForeign(string path) => _foreign.ContainsKey(path);
