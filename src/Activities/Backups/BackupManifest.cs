@@ -9,8 +9,9 @@ internal sealed record BackupManifest(BackupRow Backup, IReadOnlyList<string> Pa
     /// <summary>
     /// Format 2 added the resolved spec to the cluster's record. Without it, the defaults of format 1 apply.
     /// Format 3 has the state of an upgrade as a claim, and no longer as a secret.
+    /// Format 4 has the records of its own time. The newest are in <see cref="RecordCopies"/>.
     /// </summary>
-    public const int NewestFormat = 3;
+    public const int NewestFormat = 4;
 
     public int Format { get; } = NewestFormat;
 
