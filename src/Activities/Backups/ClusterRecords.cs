@@ -135,7 +135,8 @@ internal sealed record ClusterRecords(
         if (keys.Count == 0 || Parse<List<EncryptionKey>>(secrets.Read(name)) is not { } stored)
             return this;
 
-        var all = keys.UnionBy(stored.Select(key => key with { IsRetired = true }), key => key.Name);
+        var older = stored.Where(key => key.IsOlderThan(keys[0]));
+        var all = keys.UnionBy(older.Select(key => key with { IsRetired = true }), key => key.Name);
         var merged = new Dictionary<string, byte[]>(Secrets) { [name] = JsonSerializer.SerializeToUtf8Bytes(all) };
         return this with { Secrets = merged };
     }

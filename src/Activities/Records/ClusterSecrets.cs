@@ -257,6 +257,8 @@ public sealed record EncryptionKey(string Name, string Secret, bool IsRetired = 
 
     public override string ToString() => Name;
 
+    internal bool IsOlderThan(EncryptionKey other) => NumberOf(this) < NumberOf(other);
+
     private static EncryptionKey Newest(IReadOnlyList<EncryptionKey> keys) => keys.OrderBy(NumberOf).Last();
 
     private static EncryptionKey Create(int number) => new($"key{number}", Convert.ToBase64String(RandomNumberGenerator.GetBytes(32)));

@@ -31,7 +31,10 @@ internal sealed class RecordsAdoption(ClusterScope scope)
         if (!answers.Contains(true))
             await DemandSameKeysAsync(isRefused: answers.Contains(false));
 
-        await AdoptVersionsAsync();
+        var snapshot = await new ClusterObserver(scope).TakeAsync(SnapshotParts.Nodes);
+        await AdoptMastersAsync(snapshot, instances);
+        await AdoptVersionsAsync(snapshot);
+        await NameGapsAsync(instances);
     }
 
     private async Task AdoptMachinesAsync(List<Instance> instances)
@@ -40,13 +43,49 @@ internal sealed class RecordsAdoption(ClusterScope scope)
         {
             var entry = await scope.FindInstanceAsync(node.Name);
             var named = instances.FindAll(instance => instance.Name == node.Name);
-            if (named.Count == 0 && entry is { IsMade: true })
-                scope.Warn($"Node '{node.Name}' has no machine. It was lost, or removed from a later spec.");
-            else if (named is [var only] && entry?.ResourceId != $"{only.Id}")
+            if (named is [var only] && entry?.ResourceId != $"{only.Id}")
                 await AdoptMachineAsync(only);
         }
+    }
 
-        foreach (var unknown in UnknownMachines.Of(scope.Plan, await scope.HeldAsync(), instances))
+    /// <summary>With a wrong number of masters, every check of a quorum would be wrong too.</summary>
+    private async Task AdoptMastersAsync(ClusterSnapshot snapshot, List<Instance> instances)
+    {
+        var (token, prefix) = (scope.CancellationToken, $"{ClusterPlan.GroupName(scope.Cluster, NodeRole.Master)}-");
+        var joined = (snapshot.Nodes.Value?.Keys ?? []).Where(IsMaster).ToHashSet();
+        var machines = instances.FindAll(instance => IsMaster(instance.Name));
+        var isProven = int.IsOddInteger(joined.Count)
+            && joined.SetEquals(machines.Select(machine => machine.Name))
+            && joined.SetEquals(Enumerable.Range(1, joined.Count).Select(number => prefix + number));
+        if (!isProven || joined.Count == scope.Plan.Masters.Count)
+            return;
+
+        foreach (var added in machines.Where(machine => scope.Plan.FindNode(machine.Name) is null))
+        {
+            await AdoptMachineAsync(added);
+            await scope.RememberAsync(added.Name, row => row.ConfiguredAt ??= added.CreatedAt);
+        }
+
+        foreach (var removed in scope.Plan.Masters.ExceptBy(joined, master => master.Name))
+        {
+            await scope.ForgetAsync(ResourceKinds.Instance, removed.Name);
+            await scope.ForgetMachineAsync(removed);
+        }
+
+        var known = (await scope.Registry.FindAsync(scope.Cluster, token))!;
+        await scope.AcceptAsync(SpecEditor.WithMasters(known.ReadSpec().EditableYaml(), joined.Count));
+        scope.Warn($"The number of masters has changed. The spec has {joined.Count} now.");
+
+        bool IsMaster(string name) =>
+            name.StartsWith(prefix, StringComparison.Ordinal) && name[prefix.Length..].All(char.IsAsciiDigit);
+    }
+
+    private async Task NameGapsAsync(List<Instance> instances)
+    {
+        var (plan, held) = (await scope.Registry.PlanAsync(scope.Cluster, scope.CancellationToken), await scope.HeldAsync());
+        foreach (var gone in AbsentMachine.AllOf(plan, held, instances).Where(machine => machine.IsDeleted))
+            scope.Warn($"Node '{gone.Node.Name}' has no machine. It was lost, or removed from a later spec.");
+        foreach (var unknown in UnknownMachines.Of(plan, held, instances))
             scope.Warn(unknown);
     }
 
@@ -75,13 +114,24 @@ internal sealed class RecordsAdoption(ClusterScope scope)
             if (!IsKnown(Encoding.UTF8.GetString(await node.ReadAsync(path, 0, LargestFile, token))))
                 return false;
 
-            await OutdatedRecords.AdoptKeysAsync(scope, node);
+            await AdoptEncryptionKeysAsync(node);
             return true;
         }
         catch (NodeException fault)
         {
             return fault.IsKeyRefused ? false : null;
         }
+    }
+
+    /// <summary>The older keys that the master has dropped stay only for backups.</summary>
+    private async Task AdoptEncryptionKeysAsync(INode master)
+    {
+        var known = scope.Secrets.EncryptionKeys(scope.Cluster);
+        await OutdatedRecords.AdoptKeysAsync(scope, master);
+        var all = scope.Secrets.EncryptionKeys(scope.Cluster);
+        var used = await SharedKeys.EncryptionKeysAsync(master, scope.CancellationToken);
+        if (all.Count > known.Count && used.Contains(all[0]))
+            scope.Secrets.SaveEncryptionKeys(scope.Cluster, [.. all.Select(key => key with { IsRetired = !used.Contains(key) })]);
     }
 
     private bool IsKnown(string bundle)
@@ -111,11 +161,11 @@ internal sealed class RecordsAdoption(ClusterScope scope)
         + "No node has their private keys, so they cannot be adopted. "
         + "Restore a newer database, import a newer export, or name a bucket that has them after --fetch.");
 
-    private async Task AdoptVersionsAsync()
+    private async Task AdoptVersionsAsync(ClusterSnapshot snapshot)
     {
-        var snapshot = await new ClusterObserver(scope).TakeAsync(SnapshotParts.Nodes);
+        var rows = await scope.NodesAsync();
         var versions = new HashSet<string>();
-        foreach (var name in snapshot.Built.Select(node => node.Name).Where(snapshot.IsReady))
+        foreach (var name in rows.Select(row => row.Name).Where(snapshot.IsReady))
         {
             var version = snapshot.FindNode(name)!.KubeletVersion()!;
             versions.Add(version);

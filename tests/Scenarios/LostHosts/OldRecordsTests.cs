@@ -62,6 +62,22 @@ public sealed class OldRecordsTests : IAsyncDisposable
 
     [Theory]
     [Trait("Length", "long")]
+    [InlineData(1, 3)]
+    [InlineData(3, 1)]
+    public async Task A_fetch_adopts_the_number_of_masters(int before, int after)
+    {
+        await _stage.BootstrapAsync(masters: before);
+        await ForgetAfterwardsAsync($"apply demo --yes --spec {_stage.Spec(masters: after)}");
+
+        (await _stage.SucceedAsync(Fetch)).Summary["notes"].ShouldContain($"The spec has {after} now");
+
+        await ShouldBeAsync("healthy");
+        await _stage.SucceedAsync("bootstrap demo");
+        await _stage.ShouldBeAsPlannedAsync();
+    }
+
+    [Theory]
+    [Trait("Length", "long")]
     [InlineData("rotate demo")]
     [InlineData("rotate demo", "rotate demo --complete")]
     public async Task Lost_authorities_are_named_and_leave_the_newer_database_in_charge(params string[] commands)
