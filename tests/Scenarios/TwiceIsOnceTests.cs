@@ -37,7 +37,7 @@ public sealed class TwiceIsOnceTests
         var changes = await ChangesOfBootstrapAsync(stage);
         changes.Count.ShouldBe(1, string.Join('\n', changes));
         changes[0].ShouldContain("demo-master");
-        (await stage.MutationsAsync()).Count.ShouldBe(before.Count + 1);
+        (await stage.MutationsAsync()).WithoutGroups().ShouldBe(before.WithoutGroups() + 1);
         await stage.ShouldBeAsPlannedAsync();
     }
 
@@ -50,7 +50,7 @@ public sealed class TwiceIsOnceTests
         var changes = await ChangesOfBootstrapAsync(stage);
         changes.ShouldContain(change => change.Contains(path, StringComparison.Ordinal), string.Join('\n', changes));
         changes.ShouldAllBe(change => change.Contains("demo-master-2", StringComparison.Ordinal));
-        (await stage.MutationsAsync()).Count.ShouldBe(before.Count);
+        (await stage.MutationsAsync()).WithoutGroups().ShouldBe(before.WithoutGroups());
     }
 
     private static async Task LostCertificatesAreIssuedAnewAndMastersChangedOneAfterTheOtherAsync(Stage stage)
@@ -74,7 +74,7 @@ public sealed class TwiceIsOnceTests
         changes.ShouldAllBe(change => change.Contains("demo-worker-1", StringComparison.Ordinal), string.Join('\n', changes));
         (await cloud.Instances.ListAsync()).Single(one => one.Name == "demo-worker-1").Id.ShouldNotBe(lost.Id);
         var after = await stage.MutationsAsync();
-        after.ByKind.Where(kind => before.ByKind.GetValueOrDefault(kind.Key) != kind.Value).Select(kind => kind.Key).ShouldBe(["instance"]);
+        after.ByKind.Where(kind => before.ByKind.GetValueOrDefault(kind.Key) != kind.Value).Select(kind => kind.Key).ShouldBe(["instance", "anti-affinity-group"], ignoreOrder: true);
     }
 
     private static async Task<IReadOnlyList<string>> ChangesOfBootstrapAsync(Stage stage) =>

@@ -37,7 +37,7 @@ public sealed class WorkerRemoveTests
         var removed = (await stage.RunAsync("worker-remove", "demo", "--workers", "2")).ShouldSucceed();
         var steps = removed.Lines.Select(line => line["activity"]).ToList();
         steps.LastIndexOf("CordonNode").ShouldBeInRange(0, steps.IndexOf("Turn.LastDrain"), "a pod could have moved to another worker that goes");
-        ((await stage.MutationsAsync()).Count - before.Count).ShouldBe(2);
+        ((await stage.MutationsAsync()).WithoutGroups() - before.WithoutGroups()).ShouldBe(2);
         await ShouldBeLeftAsync(stage, "demo-worker-1", "demo-worker-2");
         (await PodsAsync(stage)).Distinct().ShouldBe(["demo-worker-1", "demo-worker-2"], ignoreOrder: true);
         await using (var records = stage.Records)

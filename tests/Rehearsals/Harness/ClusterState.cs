@@ -1,5 +1,6 @@
 using Masterplan.Activities.Records;
 using Masterplan.Exoscale;
+using Masterplan.Rehearsal.Cloud.Requests;
 
 namespace Masterplan.Rehearsals.Harness;
 
@@ -24,6 +25,10 @@ public static class ClusterState
         records.ClaimedNodes().ShouldBeEmpty();
         (await RulesAsync(stage)).ShouldBe([.. plan.Groups.SelectMany(group => group.Rules.Select(rule => $"{group.Name} {rule.Description}")).Order(StringComparer.Ordinal)]);
     }
+
+    /// <summary>Every change of a cluster also replaces the anti-affinity groups that mark its generation.</summary>
+    public static long WithoutGroups(this Mutations mutations) =>
+        mutations.Count - mutations.ByKind.GetValueOrDefault(ResourceKinds.AntiAffinityGroup);
 
     /// <summary>Nothing that a user can make is left.</summary>
     public static async Task ShouldBeEmptyAsync(this Stage stage) =>

@@ -85,6 +85,7 @@ public sealed class SelftestTests
             await records.Ledger.RemoveAsync("demo", template.Kind, template.Name);
         }
 
+        await stage.UntilAsync(async () => (await AccountAsync(stage)).Count(name => name.Contains("-records-")) == 2);
         var (before, file) = (await AccountAsync(stage), stage.Write(""));
         using var running = stage.Start("selftest", "--report", file);
         await stage.UntilAsync(async () => (await AccountAsync(stage)).Exists(name => name.EndsWith("-worker-1", StringComparison.Ordinal)));
