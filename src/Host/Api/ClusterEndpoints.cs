@@ -136,6 +136,9 @@ internal static class ClusterEndpoints
         if (await services.GetRequiredService<ClusterWatch>().FindAsync(cluster.Name, cancellationToken, isFresh: true) is not { } status)
             return cluster;
         status = status with { Runs = await ShownRunsAsync(status, services, cancellationToken) };
+        if (status.Health == HealthVerdict.Behind)
+            return cluster with { Health = status.Health, Runs = status.Runs, Notices = [status.Conditions[0].Text] };
+
         return cluster with
         {
             Health = status.Health,

@@ -60,8 +60,8 @@ internal static class BackupCommand
             await AwaitEndsAsync(parsed, fetched.Cancelled, cancellationToken);
 
         var result = Describe(fetched, parsed.GetValue(CommonOptions.Cluster)!);
-        var lines = fetched.Restored.Select(item => $"Restored {item}.").Concat(fetched.Notes);
-        parsed.Print(fetched, string.Join('\n', lines.Select(Printable.Line).Append(result)));
+        var lines = fetched.Restored.Select(item => $"Restored {item}.").Concat(fetched.Notes).Concat(result.Split('\n'));
+        parsed.Print([fetched], () => Console.WriteLine(string.Join('\n', lines.Select(Printable.Line))));
         return ExitCodes.Success;
     }
 
