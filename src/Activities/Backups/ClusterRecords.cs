@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Text.Json;
 using Masterplan.Activities.Records;
 
 namespace Masterplan.Activities.Backups;

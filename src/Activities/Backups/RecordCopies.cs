@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;

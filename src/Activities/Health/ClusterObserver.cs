@@ -45,7 +45,10 @@ internal sealed class ClusterObserver(ClusterScope scope)
         var asked = await asking;
         return await reading with
         {
-            Machines = asked.Machines, Keys = asked.Keys, Etcd = asked.Etcd, Traffic = asked.Traffic,
+            Machines = asked.Machines,
+            Keys = asked.Keys,
+            Etcd = asked.Etcd,
+            Traffic = asked.Traffic,
         };
     }
 

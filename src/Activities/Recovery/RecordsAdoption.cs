@@ -1,4 +1,3 @@
-using System.Text;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Kubernetes;

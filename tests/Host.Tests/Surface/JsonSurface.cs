@@ -26,7 +26,7 @@ internal static class JsonSurface
         ("artifacts list", Anonymous("artifact")),
         ("audit", typeof(AuditEntry)),
         ("audit --verify", typeof(AuditCheck)),
-        ("backup --fetch", Anonymous("backup", "isNew")),
+        ("backup --fetch", typeof(Masterplan.Host.Clusters.Backups.FetchedBackup)),
         ("backup --list", typeof(EtcdBackup)),
         ("certificates", typeof(CertificateLine)),
         ("export", Anonymous("file", "bytes")),

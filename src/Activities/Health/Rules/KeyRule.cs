@@ -1,7 +1,6 @@
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Rules;
-using Masterplan.Activities.Notifications;
 
 [assembly: HealthRule(typeof(KeyRule), rank: 16)]
 

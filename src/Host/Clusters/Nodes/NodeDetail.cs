@@ -1,6 +1,5 @@
 using k8s;
 using k8s.Models;
-using Masterplan.Activities.Health;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
