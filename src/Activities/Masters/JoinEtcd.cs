@@ -87,7 +87,10 @@ public sealed class JoinEtcd : NodeActivity, IPreviewed, IOnlyChanges
         if (!await JoinsAsync(scope, row, members))
             return;
 
-        if (scope.Preview!.FindDeleted(name)?.NodeAddress(scope.Plan) is { } address)
+        // If the deleted machine has never joined, etcd still lists its predecessor.
+        var stored = await scope.Registry.NodeAsync(scope.Cluster, name, scope.CancellationToken);
+        var hasJoined = stored.ConfiguredAt is not null || stored.ReadEtcdJoins().Count > 0;
+        if (hasJoined && scope.Preview!.FindDeleted(name)?.NodeAddress(scope.Plan) is { } address)
         {
             await PreviewSuccessionAsync(scope, name, address);
             return;
