@@ -24,5 +24,6 @@ internal sealed class Restored
 
     public void Add(string item) => Items.Add(item);
 
-    public void Keep(string item) => Warnings.Add($"This host keeps its own {item}, which differs from the bucket's.");
+    public void Keep(string item) =>
+        Warnings.Add($"This host keeps its own {item}, which differs from the bucket's.");
 }

@@ -21,7 +21,8 @@ internal static class OpenWork
         ClusterDatabase database, string cluster, CancellationToken token)
     {
         var rows = await database.Claims.AsNoTracking()
-            .Where(row => row.Kind == ClaimKinds.Hooks || (row.Cluster == cluster && Lasting.Contains(row.Kind)))
+            .Where(row => row.Kind == ClaimKinds.Hooks
+                || (row.Cluster == cluster && Lasting.Contains(row.Kind)))
             .OrderBy(row => row.Kind)
             .ThenBy(row => row.Subject)
             .ToListAsync(token);

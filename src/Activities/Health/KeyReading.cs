@@ -10,12 +10,15 @@ internal sealed record KeyReading(string Master, Observed<IReadOnlyList<string>>
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(25);
 
-    private static readonly string[] Paths = [.. SharedKeys.Paths, MachineFacts.ManifestOf(StaticPods.ApiServer)];
+    private static readonly string[] Paths =
+        [.. SharedKeys.Paths, MachineFacts.ManifestOf(StaticPods.ApiServer)];
 
     /// <summary>Empty unless two masters can be compared.</summary>
-    public static async Task<IReadOnlyList<KeyReading>> ReadAllAsync(ClusterScope scope, ClusterSnapshot snapshot)
+    public static async Task<IReadOnlyList<KeyReading>> ReadAllAsync(
+        ClusterScope scope, ClusterSnapshot snapshot)
     {
-        var masters = snapshot.BuiltMasters.Where(name => snapshot.FactsOf(name) is { Unread.Count: 0 }).ToList();
+        var masters =
+            snapshot.BuiltMasters.Where(name => snapshot.FactsOf(name) is { Unread.Count: 0 }).ToList();
         if (masters.Count < 2)
             return [];
 
@@ -40,7 +43,9 @@ internal sealed record KeyReading(string Master, Observed<IReadOnlyList<string>>
             return await node.InspectAsync(Paths, own.CancellationToken);
         });
 
-    /// <summary>A master that has not had the recorded keys yet is waiting for its turn in a rotation.</summary>
+    /// <summary>
+    /// A master that has not had the recorded keys yet is waiting for its turn in a rotation.
+    /// </summary>
     private static async Task<IReadOnlyList<string>> CompareAsync(
         ClusterScope scope,
         string master,
@@ -61,6 +66,7 @@ internal sealed record KeyReading(string Master, Observed<IReadOnlyList<string>>
             all.DistinctBy(other => other.GetValueOrDefault(path)?.Sha256).Count() == 1;
     }
 
-    private static Task<Observed<T>> ReadAsync<T>(ClusterScope scope, string master, Func<ClusterScope, Task<T>> read)
+    private static Task<Observed<T>> ReadAsync<T>(
+        ClusterScope scope, string master, Func<ClusterScope, Task<T>> read)
         where T : class => Observed.ReadAsync(scope, $"The keys of '{master}'", Patience, read);
 }

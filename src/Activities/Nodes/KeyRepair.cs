@@ -12,7 +12,8 @@ internal static class KeyRepair
     private const string SetAside = $"{ControlPlaneFiles.Encryption}.damaged";
 
     /// <summary>The API server's manifest has a hash of the keys that Masterplan wrote with it.</summary>
-    public static bool HadRecordedKeys(NodeConfiguration desired, IReadOnlyDictionary<string, FileFact> found) =>
+    public static bool HadRecordedKeys(
+        NodeConfiguration desired, IReadOnlyDictionary<string, FileFact> found) =>
         desired.StaticPods.FirstOrDefault(pod => pod.Name == StaticPods.ApiServer) is { } server
         && (SharedKeys.Has(found, server.Manifest) || SharedKeys.Has(found, Marked(server)));
 

@@ -38,11 +38,14 @@ internal static class SharedKeys
     public static bool Has(IReadOnlyDictionary<string, FileFact> found, NodeFile file) =>
         found.GetValueOrDefault(file.Path)?.Sha256 == file.Fact.Sha256;
 
-    /// <summary>Only a rotation changes these keys, so either the node or the secret store is wrong.</summary>
+    /// <summary>
+    /// Only a rotation changes these keys, so either the node or the secret store is wrong.
+    /// </summary>
     public static async Task RefuseWrongRecordsAsync(
         ClusterScope scope, string node, NodeConfiguration desired, Dictionary<string, FileFact> found)
     {
-        var disputed = Differing(desired, found).FindAll(file => IsRoot(file) && found.ContainsKey(file.Path));
+        var disputed =
+            Differing(desired, found).FindAll(file => IsRoot(file) && found.ContainsKey(file.Path));
         if (disputed.Count == 0 || scope.Secrets.FindRotation(scope.Cluster) is { IsOpen: true })
             return;
 
@@ -90,7 +93,8 @@ internal static class SharedKeys
         async Task<T?> AskAsync(string name)
         {
             using var late = new CancellationTokenSource(Patience, scope.Clock);
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, scope.CancellationToken);
+            using var either =
+                CancellationTokenSource.CreateLinkedTokenSource(late.Token, scope.CancellationToken);
             try
             {
                 await using var master = await scope.Until(either.Token).OpenAsync(name);

@@ -7,7 +7,9 @@ using Masterplan.Runtime.Store;
 
 namespace Masterplan.Host.Takeovers;
 
-/// <summary>Users and their API keys stay behind: a fetch must not give anybody a role on this host.</summary>
+/// <summary>
+/// Users and their API keys stay behind: a fetch must not give anybody a role on this host.
+/// </summary>
 internal sealed class HostRecords(
     IServiceProvider services, ISecretStore secrets, AccessStore access, ISharedStore store) : IHostRecords
 {
@@ -22,14 +24,17 @@ internal sealed class HostRecords(
 
     public async Task<string> ReadAsync(string cluster, CancellationToken token)
     {
-        var names = secrets.List(Channels).Concat(secrets.List(Server)).Order(StringComparer.Ordinal);
         var workflows = await Workflows.ReadAsync(token);
-        var keys = access.Read().Keys.Where(key => key.Workflow is not null);
+        var keys =
+            from key in access.Read().Keys
+            where key.Workflow is not null
+            from secret in Readable([Accounts.SecretOf(key)]).Values
+            select new WebhookKey(key, secret);
         return JsonSerializer.Serialize(new Content
         {
             Workflows = workflows,
-            Secrets = names.ToDictionary(name => name, name => secrets.Read(name) ?? []),
-            WebhookKeys = [.. keys.Select(key => new WebhookKey(key, secrets.Read(Accounts.SecretOf(key)) ?? []))],
+            Secrets = Readable([.. secrets.List(Channels), .. secrets.List(Server)]),
+            WebhookKeys = [.. keys],
             PausedSchedules = await PausesAsync(),
             OfCluster = await OfClusterAsync(cluster, token),
         });
@@ -59,12 +64,15 @@ internal sealed class HostRecords(
             await RestoreKeyAsync(key, report);
     }
 
-    /// <summary>The cluster's records carry these. They are listed so that a change is noticed and named.</summary>
+    /// <summary>
+    /// The cluster's records carry these. They are listed so that a change is noticed and named.
+    /// </summary>
     private async Task<List<Item>> OfClusterAsync(string cluster, CancellationToken token) =>
     [
         .. from name in secrets.List($"clusters/{cluster}/").Order(StringComparer.Ordinal)
            where ClusterSecrets.IsUsers(cluster, name)
-           let hash = Convert.ToHexString(SHA256.HashData(secrets.Read(name) ?? []))
+           from secret in Readable([name]).Values
+           let hash = Convert.ToHexString(SHA256.HashData(secret))
            select new Item($"secret '{Path.GetFileName(name)}'", hash),
         .. from trigger in await Triggers.ListAsync(token)
            where trigger.Plan.Name == cluster && trigger.State.PausedAt is not null
@@ -75,6 +83,25 @@ internal sealed class HostRecords(
     private Task<List<Pause>> PausesAsync() => store.WriteAsync(session => session.Rows(
         "SELECT DefinitionId, ActivityId FROM PausedSchedules ORDER BY DefinitionId, ActivityId",
         row => new Pause(row.GetString(0), row.GetString(1))));
+
+    private Dictionary<string, byte[]> Readable(IEnumerable<string> names)
+    {
+        var readable = new Dictionary<string, byte[]>();
+        foreach (var name in names.Order(StringComparer.Ordinal))
+        {
+            try
+            {
+                if (secrets.Read(name) is { } secret)
+                    readable[name] = secret;
+            }
+            catch (SecretException)
+            {
+                // A damaged channel must not keep the cluster's keys from the bucket.
+            }
+        }
+
+        return readable;
+    }
 
     private void RestoreSecret(string name, byte[] secret, Restored report)
     {
@@ -100,7 +127,7 @@ internal sealed class HostRecords(
     {
         var item = $"webhook key '{saved.Key.Name}'";
         var own = access.Read().Keys
-            .FirstOrDefault(key => string.Equals(key.Name, saved.Key.Name, StringComparison.OrdinalIgnoreCase));
+            .FirstOrDefault(key => key.Name.Equals(saved.Key.Name, StringComparison.OrdinalIgnoreCase));
         if (own is null)
         {
             secrets.Write(Accounts.SecretOf(saved.Key), saved.Secret);

@@ -18,7 +18,11 @@ internal sealed record SavedWorkflow(string Id, string? Text)
 
 /// <summary>The workflows in which a host differs from a new one.</summary>
 internal sealed class SavedWorkflows(
-    IWorkflowDefinitions definitions, StableForm form, Release release, ShippedWorkflows shipped, ISharedStore store)
+    IWorkflowDefinitions definitions,
+    StableForm form,
+    Release release,
+    ShippedWorkflows shipped,
+    ISharedStore store)
 {
     private readonly ShippedStates _states = new(store);
     private Reading? _last;
@@ -31,26 +35,23 @@ internal sealed class SavedWorkflows(
             return last.Workflows;
 
         var (states, stored) = await _states.ReadAsync();
-        var all = await definitions.ListAsync(VersionOptions.Published, token);
-        var published = all.ToDictionary(version => version.DefinitionId);
         var saved = new List<SavedWorkflow>();
         foreach (var id in stored.Order(StringComparer.Ordinal))
         {
-            var (version, basis) = (published.GetValueOrDefault(id), states.GetValueOrDefault(id)?.Basis);
-            if (version is null && shipped.Has(id))
-                saved.Add(new(id, Text: null));
-            else if (version is not null && !IsShipped(version, basis))
-                saved.Add(await DescribeAsync(version, basis, token));
+            if (await FindAsync(id, states.GetValueOrDefault(id)?.Basis, token) is { } workflow)
+                saved.Add(workflow);
         }
 
         _last = new(changes, saved);
         return saved;
     }
 
-    public async Task RestoreAsync(IReadOnlyList<SavedWorkflow> saved, Restored report, CancellationToken token)
+    public async Task RestoreAsync(
+        IReadOnlyList<SavedWorkflow> saved, Restored report, CancellationToken token)
     {
         var present = (await ReadAsync(token)).ToDictionary(workflow => workflow.Id);
-        var differing = saved.Where(one => !present.TryGetValue(one.Id, out var own) || own.Text != one.Text).ToList();
+        var differing =
+            saved.Where(one => !present.TryGetValue(one.Id, out var own) || own.Text != one.Text).ToList();
         if (differing.Count == 0)
             return;
 
@@ -87,7 +88,24 @@ internal sealed class SavedWorkflows(
         return fingerprint == basis || fingerprint == release.Find(version.DefinitionId)?.Fingerprint;
     }
 
-    private async Task<SavedWorkflow> DescribeAsync(WorkflowDefinition version, string? basis, CancellationToken token)
+    private async Task<SavedWorkflow?> FindAsync(string id, string? basis, CancellationToken token)
+    {
+        try
+        {
+            if (await definitions.FindAsync(id, VersionOptions.Published, token) is not { } version)
+                return shipped.Has(id) ? new(id, Text: null) : null;
+
+            return IsShipped(version, basis) ? null : await DescribeAsync(version, basis, token);
+        }
+        catch (JsonException)
+        {
+            // A damaged document must not keep the cluster's keys from the bucket.
+            return null;
+        }
+    }
+
+    private async Task<SavedWorkflow> DescribeAsync(
+        WorkflowDefinition version, string? basis, CancellationToken token)
     {
         var versions = await definitions.VersionsAsync(version.DefinitionId, token);
         var original = basis is null ? null : versions.FirstOrDefault(one => FingerprintOf(one) == basis);
@@ -135,7 +153,8 @@ internal sealed class SavedWorkflows(
             {
                 refused.Add(due.Single(workflow => workflow.Id == faults.Key));
                 due.Remove(refused[^1]);
-                report.Warnings.Add($"Workflow '{faults.Key}' is back only as a draft: {faults.First().Message}");
+                var cause = faults.First().Message;
+                report.Warnings.Add($"Workflow '{faults.Key}' is back only as a draft: {cause}");
             }
 
             foreach (var edit in due.Where(workflow => workflow.Basis is not null))

@@ -103,6 +103,31 @@ public sealed class HostRecordsTests
             (await stage.RunAsync(command, "demo")).Output.ShouldMatch("chore.* is not published.*dump.*pager");
     }
 
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task A_fetch_brings_back_embedded_workflows_and_retractions()
+    {
+        await using var stage = new Stage();
+        await BuildAsync(stage);
+        await using (var records = stage.Records)
+            await records.Definitions.RetractAsync("etcd-compaction", Flows.Token);
+
+        var (part, whole) = (Chore("Part"), Chore("Whole"));
+        (part["definitionId"], part["name"]) = ("part", "Part");
+        part["options"] = new JsonObject { ["usableAsActivity"] = true };
+        whole["root"] = JsonNode.Parse("""{"id": "Call", "type": "Part", "workflowDefinitionId": "part"}""");
+        await ApplyAsync(stage, part);
+        await ApplyAsync(stage, whole);
+        Lose(stage);
+
+        var fetched = await stage.SucceedAsync(Fetch);
+
+        fetched.Texts("restored").ShouldBe(
+            ["workflow 'chore'", "workflow 'part'", "the retraction of workflow 'etcd-compaction'"]);
+        await stage.SucceedAsync("run chore demo");
+        (await DescriptionAsync(stage, "etcd-compaction")).ShouldBeNull();
+    }
+
     private static async Task BuildAsync(Stage stage, string more = "")
     {
         await ApplyAsync(stage, Chore("First"));

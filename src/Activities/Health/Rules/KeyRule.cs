@@ -24,7 +24,8 @@ internal sealed class KeyRule : IHealthRule
             return keys.Holds();
 
         var files = string.Join(", ", paths);
-        var cause = $"Master '{master}' is damaged: it differs from the records and the other masters in {files}.";
+        var cause =
+            $"Master '{master}' is damaged: it differs from the records and the other masters in {files}.";
         return keys.Fails("A master has damaged keys", cause)
             .AdviseCommand($"bootstrap {cluster}", "repairs it");
     }

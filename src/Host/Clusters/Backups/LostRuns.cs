@@ -40,7 +40,8 @@ internal sealed class LostRuns(ClaimBook claims, IWorkflowInstances instances)
     {
         foreach (var node in snapshot.Nodes.Value?.Values ?? [])
         {
-            if (node.GetAnnotation(Cordon.Annotation) is { } run && await instances.FindAsync(run, token) is null)
+            if (node.GetAnnotation(Cordon.Annotation) is { } run
+                && await instances.FindAsync(run, token) is null)
                 return $"Node '{node.Name()}' is cordoned for run {run}, which this host does not know.";
         }
 

@@ -5,7 +5,9 @@ using Masterplan.Host.Clusters.Backups;
 
 namespace Masterplan.Host.Clusters.Steering;
 
-/// <summary>Brings a changed workflow, channel, secret or pause to the buckets, before its request ends.</summary>
+/// <summary>
+/// Brings a changed workflow, channel, secret or pause to the buckets, before its request ends.
+/// </summary>
 internal static class HostChanges
 {
     private const string NoCloud =
@@ -31,8 +33,9 @@ internal static class HostChanges
     private static async Task SettleAsync(IServiceProvider services, string cluster)
     {
         var token = CancellationToken.None;
+        var records = ActivatorUtilities.CreateInstance<BucketRecords>(services);
         if (await HasCloudOfAsync(services, cluster))
-            await ActivatorUtilities.CreateInstance<BucketRecords>(services).SettleAsync(cluster, run: "", token);
+            await records.SettleAsync(cluster, run: "", token);
         else
             await services.GetRequiredService<CopyFailures>().RecordAsync(cluster, NoCloud, token);
     }
@@ -44,7 +47,8 @@ internal static class HostChanges
 
         try
         {
-            await services.GetRequiredService<ClusterChecks>().SameCloudAsync(cluster, CancellationToken.None);
+            var checks = services.GetRequiredService<ClusterChecks>();
+            await checks.SameCloudAsync(cluster, CancellationToken.None);
             return true;
         }
         catch (ConfigurationException)
@@ -59,15 +63,8 @@ internal static class HostChanges
         var clusters = await services.GetRequiredService<ClusterRegistry>().ListAsync();
         foreach (var cluster in clusters.Where(row => row.HasBucket()).Select(row => row.Name))
         {
-            try
-            {
-                var host = services.GetRequiredService<IHostRecords>();
-                readings[cluster] = await host.ReadAsync(cluster, CancellationToken.None);
-            }
-            catch (SecretException)
-            {
-                // This request may replace the secret that cannot be read.
-            }
+            var host = services.GetRequiredService<IHostRecords>();
+            readings[cluster] = await host.ReadAsync(cluster, CancellationToken.None);
         }
 
         return readings;

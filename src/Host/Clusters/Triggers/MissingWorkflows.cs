@@ -48,7 +48,8 @@ internal static class MissingWorkflows
             Kind = ConditionKind.Care, Alert = $"A workflow of cluster '{cluster}' is missing",
         };
         var cause = $"The workflow '{workflow}' is not published, so {users} cannot run.";
-        return missing.Fails("A workflow is missing", cause).Advise(Advice, Remedy.Work(Remedy.Always, Advice));
+        return missing.Fails("A workflow is missing", cause)
+            .Advise(Advice, Remedy.Work(Remedy.Always, Advice));
     }
 
     private sealed record Use(string Kind, string Name, string Workflow)

@@ -15,7 +15,11 @@ internal sealed partial class BucketContent(Scene scene)
     private const string Manifest = "/manifest";
 
     private static readonly string[] KeyFiles =
-        [ControlPlaneFiles.Encryption, $"{NodePaths.KubernetesPki}/sa.key", $"{NodePaths.KubernetesPki}/ca.crt"];
+    [
+        ControlPlaneFiles.Encryption,
+        $"{NodePaths.KubernetesPki}/sa.key",
+        $"{NodePaths.KubernetesPki}/ca.crt",
+    ];
 
     /// <summary>By the encrypted content, which the bucket replaces with each write.</summary>
     private Dictionary<byte[], Opened> _opened = [];
@@ -29,7 +33,8 @@ internal sealed partial class BucketContent(Scene scene)
         if (!scene.Internet.HasCurrentBucket || !scene.Host.IsRunning || scene.IsEnding)
             return;
 
-        var objects = Copies.Bucket.Objects.Where(one => IsDocument(one.Key) && !Copies.IsForeign(one.Key)).ToList();
+        var objects =
+            Copies.Bucket.Objects.Where(one => IsDocument(one.Key) && !Copies.IsForeign(one.Key)).ToList();
         if (objects.Count != _opened.Count || !objects.TrueForAll(one => _opened.ContainsKey(one.Value)))
         {
             _opened = objects.ToDictionary(
@@ -40,12 +45,13 @@ internal sealed partial class BucketContent(Scene scene)
         if (!Copies.Bucket.KeepsVersions)
             CheckBackup();
 
-        foreach (var master in nodes.Where(node => node.ApiServer is not null && !KeyEvents.HasWrongKey(node)))
+        foreach (var master in nodes.Where(one => one.ApiServer is not null && !KeyEvents.HasWrongKey(one)))
             CheckKeys(master);
     }
 
     private static bool IsDocument(string path) =>
-        path.EndsWith(Manifest, StringComparison.Ordinal) || path.Contains("/records/", StringComparison.Ordinal);
+        path.EndsWith(Manifest, StringComparison.Ordinal)
+        || path.Contains("/records/", StringComparison.Ordinal);
 
     /// <summary>An encryption key, or a line of a PEM file.</summary>
     [GeneratedRegex("[A-Za-z0-9+/]{43,}")]
@@ -77,9 +83,10 @@ internal sealed partial class BucketContent(Scene scene)
     private Opened Open(string path, byte[] content)
     {
         var start = path.IndexOf($"clusters/{scene.Name}/", StringComparison.Ordinal);
-        var protector = scene.Host.Services.GetRequiredService<IDataProtector>().CreateProtector(path[start..]);
+        var protector =
+            scene.Host.Services.GetRequiredService<IDataProtector>().CreateProtector(path[start..]);
         var document = JsonNode.Parse(protector.Unprotect(content))!;
-        var secrets = (document["Records"] ?? document)["Secrets"].Deserialize<Dictionary<string, byte[]>>() ?? [];
+        var secrets = document["Records"]!["Secrets"].Deserialize<Dictionary<string, byte[]>>()!;
         var text = string.Concat(secrets.Values.Select(Encoding.UTF8.GetString)).Replace(@"\u002B", "+");
         var parts = document["Parts"].Deserialize<List<string>>() ?? [];
         var backup = document["Backup"].Deserialize<BackupRow>();

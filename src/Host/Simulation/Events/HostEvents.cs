@@ -22,7 +22,8 @@ internal static class HostEvents
 
     private static EventKind Kind(string name, Func<Scene, Random, Task<string?>> happen) =>
         new EventKind(name, happen) { NeedsHost = true }.OnlyIf(scene =>
-            scene.Internet is { HasCurrentBucket: true, IsCloudAway: false } && scene.World.Nodes().Count > 0);
+            scene.Internet is { HasCurrentBucket: true, IsCloudAway: false }
+            && scene.World.Nodes().Count > 0);
 
     private static async Task<string?> LoseAsync(Scene scene, Random random)
     {
@@ -48,13 +49,15 @@ internal static class HostEvents
         if (isBehind && await ChangesAsync(scene.Host, began) is [var first, ..])
             scene.Break(Promise.Records, $"A host with old records has changed the cluster: {first.What}.");
 
-        var text = $"The database is restored from a copy of {copy.At:MM-dd HH:mm}, and a person runs {tried}.";
+        var text =
+            $"The database is restored from a copy of {copy.At:MM-dd HH:mm}, and a person runs {tried}.";
         return $"{text} {await CatchUpAsync(scene)}";
     }
 
     private static async Task<string?> StartSecondCopyAsync(Scene scene, Random random)
     {
-        var (copy, second) = (scene.DatabaseCopies.Take(), new SimulatedHost(scene, $"second-{scene.Story.Lines.Count}"));
+        var copy = scene.DatabaseCopies.Take();
+        var second = new SimulatedHost(scene, $"second-{scene.Story.Lines.Count}");
         await second.MoveAsync(copy.File);
         var terminal = new Terminal(scene, second);
         terminal.Accepted += scene.Terminal.Announce;
@@ -62,7 +65,7 @@ internal static class HostEvents
         var changes = await Task.WhenAll(ChangesAsync(scene.Host, copy.At), ChangesAsync(second, copy.At));
         await second.KillAsync();
         if (changes.All(own => own.Count > 0) && changes.Min(own => own[^1].At) > copy.At + Overlap)
-            scene.Break(Promise.Records, "Two hosts on copies of one database have both changed the cluster.");
+            scene.Break(Promise.Records, "Two copies of one database have both changed the cluster.");
 
         var text = $"A second host works for a while on a copy of the database, where a person runs {tried}.";
         return $"{text} {await CatchUpAsync(scene)}";
