@@ -16,12 +16,17 @@ internal static class Comeback
         if (scene.Workloads.Writes.Find(write => write.At < backedUp).Name is not { } written)
             return false;
 
-        var name = scene.Name;
+        // A fetch during the teardown may have brought the records back.
+        if (await scene.Host.FindPlanAsync() is not null)
+            return false;
+
+        // The secrets of applications have ended with the cluster.
+        var (name, bare) = (scene.Name, scene.History.Spec with { Manifests = [], Charts = [] });
         string[] commands = scene.History.Seed % 8 == 6
             ? [$"backup {name} --fetch {bucket}", $"restore {name}"]
             :
             [
-                $"bootstrap {name} --spec {scene.Terminal.Write(scene.History.Spec, "new.yaml")}",
+                $"bootstrap {name} --spec {scene.Terminal.Write(bare, "new.yaml")}",
                 $"undelete {name} --namespace {Workloads.Space} --object configmap/{written} --bucket {bucket}",
             ];
         foreach (var command in commands)
