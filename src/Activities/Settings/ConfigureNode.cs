@@ -158,8 +158,7 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
         node.Role == NodeRole.Master && (changes.StaticPods.Count > 0 || RestartsEtcd(changes));
 
     /// <summary>
-    /// etcd changes first, then the API server, then the other static pods together, and only while every
-    /// etcd member is healthy.
+    /// Static pods change in the order of <see cref="RankOf"/>, and only while every etcd member is healthy.
     /// </summary>
     private static async Task<Progress> ChangeInTurnAsync(
         ClusterScope scope, INode node, NodeConfiguration desired, NodeChanges changes)
@@ -203,7 +202,7 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
         if (RestartsEtcd(changes))
             return Progress.NotYet($"infra-etcd on '{node.Name}' is restarting");
 
-        foreach (var pods in desired.StaticPods.GroupBy(pod => pod.ChangesAlone ? pod.Name : ""))
+        foreach (var pods in desired.StaticPods.OrderBy(RankOf).GroupBy(RankOf))
         {
             if (await change.AdvanceAsync(node, [.. pods]) is { } waiting)
                 return waiting;
@@ -213,6 +212,18 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
         await change.EndTurnAsync();
         return Progress.Done;
     }
+
+    /// <summary>
+    /// kube-proxy empties the chain of an API server that stops. A new kube-proxy would take that chain
+    /// for complete (kubernetes/kubernetes#130119), so it has to start before.
+    /// </summary>
+    private static int RankOf(StaticPod pod) => pod.Name switch
+    {
+        StaticPods.Etcd => 0,
+        StaticPods.KubeProxy => 1,
+        StaticPods.ApiServer => 2,
+        _ => 3,
+    };
 
     /// <summary>
     /// New masters join through this node. Asking members that do not run yet would keep it busy.
