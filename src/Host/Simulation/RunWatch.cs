@@ -1,5 +1,6 @@
 using Masterplan.Activities.Apply;
 using Masterplan.Activities.Approvals;
+using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Upgrades;
@@ -48,6 +49,9 @@ internal sealed class RunWatch(string cluster, TimeProvider clock)
 
     /// <summary>An apply has begun its work, and no spec has been applied in full since.</summary>
     public bool HasUnappliedSpec { get; private set; }
+
+    /// <summary>The backups that other operations have taken since the last regular one.</summary>
+    public int Precautions { get; private set; }
 
     public bool IsAnyWorking => _active.Exists(IsWorking);
 
@@ -138,6 +142,8 @@ internal sealed class RunWatch(string cluster, TimeProvider clock)
         HasUnappliedSpec |= step == nameof(ChooseNextOperation) && happened.EventName == "Completed";
         if (happened.EventName == "Completed")
             Steps++;
+        if (happened.EventName == "Completed" && step == nameof(BackupEtcd))
+            Precautions = run.Workflow is WorkflowIds.ScheduledBackup or WorkflowIds.Backup ? 0 : Precautions + 1;
         if (happened.EventName == "Faulted")
             Suspend(run, happened);
 

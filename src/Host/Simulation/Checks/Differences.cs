@@ -37,9 +37,9 @@ internal static class Differences
             ? (scene.World.World.Etcds.LastSnapshot, "snapshot of etcd")
             : (scene.Internet.LastCopy, "backup in the bucket");
 
-        // One backup may be under way. The proven one, and those of an upgrade and its rollback, are additional.
+        // One backup may be under way. The proven one is additional, and so are precautions until the next backup.
         var kept = spec.Keep + spec.KeepHourly + spec.KeepDaily + spec.KeepWeekly;
-        if (hours > 0 && scene.Database.Snapshots.Count > kept + 4)
+        if (hours > 0 && scene.Database.Snapshots.Count > kept + 2 + scene.Runs.Precautions)
             return "old snapshots of a volume are not deleted";
 
         var age = scene.Now - (last ?? scene.History.Start);
