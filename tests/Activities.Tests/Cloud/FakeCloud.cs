@@ -19,6 +19,9 @@ namespace Masterplan.Activities.Tests.Cloud;
 /// <summary>A cloud in memory that knows instances, security groups and their operations.</summary>
 internal sealed class FakeCloud : IClouds, IExoscaleApi, IInstanceTypeApi, IOperationApi
 {
+    private static readonly ExoscaleApi OfZones =
+        new(new() { Zone = "ch-gva-2", ApiKey = "key", ApiSecret = "secret" }, TimeProvider.System, new OneZone());
+
     private readonly Dictionary<Guid, Func<Operation>> operations = [];
 
     public FakeCloud(TimeProvider clock) => (Machines, Groups) = (new(this, clock), new(this));
@@ -35,7 +38,7 @@ internal sealed class FakeCloud : IClouds, IExoscaleApi, IInstanceTypeApi, IOper
 
     public IOperationApi Operations => this;
 
-    public ZoneApi Zones => throw new NotSupportedException();
+    public ZoneApi Zones => OfZones.Zones;
 
     public TemplateApi Templates => throw new NotSupportedException();
 
@@ -76,4 +79,10 @@ internal sealed class FakeCloud : IClouds, IExoscaleApi, IInstanceTypeApi, IOper
         new() { Id = Guid.NewGuid(), Family = "standard", Size = "medium", Authorized = true, Memory = 4L << 30 },
         new() { Id = Guid.NewGuid(), Family = "standard", Size = "large", Authorized = true, Memory = 8L << 30 },
     ]);
+}
+
+file sealed class OneZone : HttpMessageHandler
+{
+    protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+        Task.FromResult(new HttpResponseMessage { Content = new StringContent("""{"zones": [{"name": "ch-gva-2"}]}""") });
 }
