@@ -20,7 +20,7 @@ namespace Masterplan.Activities.Tests.Cloud;
 internal sealed class FakeCloud : IClouds, IExoscaleApi, IInstanceTypeApi, IOperationApi
 {
     private static readonly ExoscaleApi OfZones =
-        new(new() { Zone = "ch-gva-2", ApiKey = "key", ApiSecret = "secret" }, TimeProvider.System, new OneZone());
+        new(new() { Zone = "ch-gva-2", ApiKey = "EXOtest", ApiSecret = "secret" }, TimeProvider.System, new OneZone());
 
     private readonly Dictionary<Guid, Func<Operation>> operations = [];
 

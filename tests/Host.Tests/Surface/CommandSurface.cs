@@ -28,6 +28,8 @@ internal static partial class CommandSurface
         {
             foreach (var name in option.Aliases.Prepend(option.Name))
                 yield return $"command {path}: {name}{(option.Arity.MinimumNumberOfValues > 0 ? " VALUE" : "")}";
+            if (option.Arity.Equals(ArgumentArity.ZeroOrOne) && option.ValueType == typeof(string))
+                yield return $"command {path}: {option.Name} VALUE";
             if (!option.Required)
                 yield return $"command {path}: {option.Name} is optional";
         }
