@@ -17,7 +17,8 @@ internal sealed class DataPlace(ServiceProvider services, DatabaseCopy database,
     /// <summary>A refused command leaves these rows in a new database. An import replaces them.</summary>
     private static readonly Dictionary<string, string> Unused = new(StringComparer.OrdinalIgnoreCase)
     {
-        ["Audit"] = "TRUE",
+        // A longer log is the history of a host that has been in use.
+        ["Audit"] = "Id <= 50",
         ["Triggers"] = "TRUE",
         ["Definitions"] = "Version = 1 AND 'shipped/' || DefinitionId IN (SELECT Name FROM Documents)",
         ["Documents"] = $"Name = '{AuditLog.Last}' OR Name LIKE 'shipped/%'",
