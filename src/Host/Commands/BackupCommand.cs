@@ -61,7 +61,7 @@ internal static class BackupCommand
 
         var result = Describe(fetched, parsed.GetValue(CommonOptions.Cluster)!);
         var lines = fetched.Restored.Select(item => $"Restored {item}.").Concat(fetched.Notes).Concat(result.Split('\n'));
-        parsed.Print([fetched], () => Console.WriteLine(string.Join('\n', lines.Select(Printable.Line))));
+        parsed.Print([fetched], () => lines.Select(Printable.Line).ToList().ForEach(Console.WriteLine));
         return ExitCodes.Success;
     }
 
