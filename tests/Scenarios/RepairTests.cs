@@ -44,12 +44,12 @@ public sealed class RepairTests
         var workers = Enumerable.Range(1, count).Select(number => $"demo-worker-{number}").ToList();
         foreach (var worker in workers)
             await drill.CutPathAsync(worker);
-        var before = (await stage.MutationsAsync()).Count;
+        var before = (await stage.MutationsAsync()).WithoutGroups();
 
         (await drill.CheckTwiceAsync()).ShouldSucceed();
         (await drill.CheckAsync(minutesLater: 120)).ShouldSucceed();
 
-        (await stage.MutationsAsync()).Count.ShouldBe(before);
+        (await stage.MutationsAsync()).WithoutGroups().ShouldBe(before);
         await drill.ExpectAsync("problem", subject);
         foreach (var worker in workers)
             await drill.RestorePathAsync(worker);
@@ -135,7 +135,7 @@ public sealed class RepairTests
         const string Limit = "Cluster 'demo' has reached its limit of repairs";
         await using var stage = new Stage();
         using var drill = await BeginAsync(stage, "repair: { perDay: 1 }");
-        var before = (await stage.MutationsAsync()).Count;
+        var before = (await stage.MutationsAsync()).WithoutGroups();
 
         await drill.StopKubeletAsync(Worker);
         (await drill.CheckTwiceAsync()).ShouldSucceed();
@@ -147,7 +147,7 @@ public sealed class RepairTests
         (await drill.CheckAsync(minutesLater: 24 * 60)).ShouldSucceed();
         await drill.ExpectAsync("resolved", Limit);
         (await drill.ExpectAsync("event", Repaired)).ShouldContain("no Node object");
-        (await stage.MutationsAsync()).Count.ShouldBe(before);
+        (await stage.MutationsAsync()).WithoutGroups().ShouldBe(before);
         (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed().Summary["changes"].ShouldBe("0");
     }
 
@@ -211,11 +211,11 @@ public sealed class RepairTests
         (await drill.ExpectAsync("problem", "Master 'demo-master-3' is not Ready")).ShouldContain("master-replace demo demo-master-3");
 
         await drill.PowerOffAsync("demo-master-1");
-        var before = (await stage.MutationsAsync()).Count;
+        var before = (await stage.MutationsAsync()).WithoutGroups();
         (await drill.CheckTwiceAsync()).ShouldSucceed();
         (await drill.ExpectAsync("problem", "No API server of cluster 'demo' answers")).ShouldContain("masterplan recover demo");
         await drill.ExpectNothingMoreAsync();
-        (await stage.MutationsAsync()).Count.ShouldBe(before);
+        (await stage.MutationsAsync()).WithoutGroups().ShouldBe(before);
     }
 
     [Fact]
