@@ -176,6 +176,7 @@ public sealed class Unit(SimulatedMachine machine, string name)
 
     private void Activate()
     {
+        Log.Add($"Started {name}.");
         Set("active");
         machine.State.Change(s => s.Units.Add(name));
     }
