@@ -15,6 +15,9 @@ internal sealed class HostGauges(IWorkflowInstances instances, ClusterWatch clus
     /// <summary>Many clusters are asked less often, so that an idle server stays idle.</summary>
     private const int ClustersPerPeriod = 3;
 
+    /// <summary>Each look needs several megabytes for its connections and rendered files.</summary>
+    private const int ClustersAtOnce = 2;
+
     private readonly Meter _meter = new("Masterplan.Host");
     private volatile Measurement<long>[] _runs = [];
     private volatile IReadOnlyList<ClusterStatus> _clusters = [];
@@ -53,8 +56,8 @@ internal sealed class HostGauges(IWorkflowInstances instances, ClusterWatch clus
                 _runs = await RunsAsync(stoppingToken);
                 if (--periodsLeft > 0)
                     continue;
+                _clusters = await clusters.AllAsync(stoppingToken, ClustersAtOnce);
                 periodsLeft = Math.Max(PeriodsBetweenClusters, _clusters.Count / ClustersPerPeriod);
-                _clusters = await clusters.AllAsync(stoppingToken);
             }
             catch (Exception) when (!stoppingToken.IsCancellationRequested)
             {

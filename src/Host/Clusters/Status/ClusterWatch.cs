@@ -9,10 +9,14 @@ internal sealed class ClusterWatch(ClusterRegistry registry, ClusterStatusReader
 {
     private readonly ConcurrentDictionary<string, LastLook> _looks = new(StringComparer.Ordinal);
 
-    public async Task<IReadOnlyList<ClusterStatus>> AllAsync(CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<ClusterStatus>> AllAsync(
+        CancellationToken cancellationToken, int atOnce = int.MaxValue)
     {
         var clusters = await registry.ListAsync(cancellationToken);
-        var statuses = await Task.WhenAll(clusters.Select(cluster => FindAsync(cluster.Name, cancellationToken)));
+        var statuses = new List<ClusterStatus?>();
+        foreach (var some in clusters.Select(cluster => FindAsync(cluster.Name, cancellationToken)).Chunk(atOnce))
+            statuses.AddRange(await Task.WhenAll(some));
+
         return statuses.OfType<ClusterStatus>().ToList();
     }
 
