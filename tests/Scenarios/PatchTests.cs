@@ -90,7 +90,7 @@ public sealed class PatchTests
 
         $"{ended.Summary}".ShouldContain($"was rolled back to {Old}");
         var status = (await stage.RunAsync("status", "demo")).ShouldSucceed().Summary.Json;
-        $"{status.GetProperty("patches").GetProperty("problem")}".ShouldContain("StatefulSet default/stuck has 0 of 1 pods available");
+        $"{status.GetProperty("patches").GetProperty("problem")}".ShouldContain("StatefulSet 'default/stuck' has 0 of 1 pods available");
         status.GetProperty("nodes").EnumerateArray().Select(node => $"{node.GetProperty("kubernetes")} {node.GetProperty("state")}").ShouldAllBe(node => node == $"{Old} Ready");
     }
 

@@ -111,7 +111,7 @@ internal static class Exercises
         new("a dead master", [WorkflowIds.MasterRepair], Failure("master-dies"))
         {
             Masters = 3,
-            NeedsBackup = true,
+            PrepareAsync = Command("backup NAME"),
             Adjust = spec => spec with { Repair = spec.Repair with { Masters = true } },
         },
         new("a repair with hooks", [RunDetachedHooks.Workflow], Failure("worker-dies"))

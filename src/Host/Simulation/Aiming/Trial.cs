@@ -1,3 +1,4 @@
+using Masterplan.Activities.Hooks;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Host.Clusters.Operations;
@@ -227,6 +228,11 @@ internal sealed class Trial(Life life, Exercise exercise, Course course)
     private void NoticeStop(WatchedRun run, string outcome)
     {
         var isRoutine = run.Workflow is WorkflowIds.ScheduledBackup or WorkflowIds.Drill;
+
+        // The hooks of a repair have runs of their own, which end before the repair does.
+        var isHook = run.Workflow == RunDetachedHooks.Workflow
+            || Scene.Plan.Spec.Hooks.Any(hook => run.Workflow == hook.Before || run.Workflow == hook.After);
+        var isPartOfRepair = isHook && Scene.Runs.Has(WorkflowIds.WorkerRepair, WorkflowIds.MasterRepair);
         if (outcome == "suspended")
             _suspended.Add(run.Id);
 
@@ -234,7 +240,7 @@ internal sealed class Trial(Life life, Exercise exercise, Course course)
             _trouble ??= $"the run of {run.Workflow} is suspended at '{run.Incidents[^1].DisplayName}'";
         else if (outcome == "failed")
             _trouble ??= $"the run of {run.Workflow} has failed";
-        else if (outcome == "succeeded" && !isRoutine && Scene.Runs.Find(run.Root) is null)
+        else if (outcome == "succeeded" && !isRoutine && !isPartOfRepair && Scene.Runs.Find(run.Root) is null)
             Succeeded?.Invoke(run);
     }
 
