@@ -25,7 +25,7 @@ internal static class CommandsBench
             await other.BootstrapAsync(Speed);
             var rounds = parsed.GetValue(Alternation.Rounds);
             var rows = await Alternation.CompareAsync(own, other, rounds, TimesAsync);
-            Report.Write(rows.WithLimit("status NAME", 1.5), parsed.GetValue(Report.Json));
+            Report.Write(rows.WithLimit("status NAME", 1.3), parsed.GetValue(Report.Json));
         });
         return command;
     }

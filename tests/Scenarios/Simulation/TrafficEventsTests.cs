@@ -1,5 +1,8 @@
 using Masterplan.Activities.Health.Findings;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Host.Simulation;
 using Masterplan.Host.Simulation.Checks;
+using Masterplan.Host.Simulation.Events;
 
 namespace Masterplan.Scenarios.Simulation;
 
@@ -13,8 +16,8 @@ public sealed class TrafficEventsTests
     [Fact]
     [Trait("Length", "long")]
     public Task Faults_that_only_users_notice_get_a_remedy_that_helps() => PlayAsync(
-        "lease-stuck; workers-tainted; role-unbound",
-        "delete lease", "kubectl taint", "masterplan bootstrap");
+        "lease-stuck; workers-tainted; role-unbound; masquerading-lost",
+        "delete lease", "kubectl taint", "masterplan bootstrap", "restart flanneld");
 
     [Theory]
     [Trait("Length", "long")]
@@ -23,6 +26,21 @@ public sealed class TrafficEventsTests
     [InlineData("workers-tainted upgrade; workers-tainted worker-dies")]
     public Task Operations_keep_their_promises_while_no_new_pod_starts(string episodes) =>
         PlayAsync(episodes);
+
+    [Fact]
+    [Trait("Length", "long")]
+    public Task A_node_without_kube_proxy_is_named_beside_another_fault()
+    {
+        var removal = new EventKind("kube-proxy-removed", (scene, _) =>
+        {
+            scene.World.Nodes()[^1].Machine.Disk.Delete($"{NodePaths.Manifests}/kube-proxy.yaml");
+            return "A node loses the manifest of kube-proxy.";
+        });
+        var script = Script.Of(masters: 1, "small-mtu");
+        var episode = script.Episodes[0] with { Strikes = [new(removal, Seed: 0, PlannedEvent.Before)] };
+
+        return (script with { Episodes = [episode] }).ShouldReachAsync("loses the manifest | mtu 1500");
+    }
 
     [Fact]
     public Task A_missing_program_is_named_and_restored() => PlayAsync("program-lost; program-lost", "Restore the program");

@@ -65,6 +65,25 @@ internal static class OutageFaults
                 """,
             Undo = "kubectl delete quota --all-namespaces --field-selector metadata.name=lab-fault",
         },
+        Objects("priority-preempts", "capacity",
+            """
+            apiVersion: scheduling.k8s.io/v1
+            kind: PriorityClass
+            metadata: {name: lab-fault}
+            value: 1000000
+            ---
+            apiVersion: apps/v1
+            kind: Deployment
+            metadata: {name: lab-fault}
+            spec:
+              replicas: 12
+              selector: {matchLabels: {app: lab-fault}}
+              template:
+                metadata: {labels: {app: lab-fault}}
+                spec:
+                  priorityClassName: lab-fault
+                  containers: [{name: pause, image: "PAUSE", resources: {requests: {cpu: 500m}}}]
+            """.Replace("PAUSE", Activities.Nodes.Files.Images.Pause, StringComparison.Ordinal)),
         Rule("kubelet-port-closed", Place.Worker, "-i eth0 -p tcp --dport 10250 -j DROP", "log", "node-network"),
         Objects("webhook-blocks-nodes", "webhook",
             """
@@ -79,5 +98,12 @@ internal static class OutageFaults
               clientConfig: {service: {namespace: default, name: lab-fault}}
               rules: [{apiGroups: ["*"], apiVersions: [v1], operations: [UPDATE], resources: [nodes, leases]}]
             """),
+
+        // The packets of pods leave the node with their own addresses.
+        new("masquerade-lost", Place.Worker, "outbound", "api")
+        {
+            Break = ". /run/flannel/subnet.env; iptables -t nat -I POSTROUTING -s $FLANNEL_SUBNET -o eth0 -j ACCEPT",
+            Undo = ". /run/flannel/subnet.env; iptables -t nat -D POSTROUTING -s $FLANNEL_SUBNET -o eth0 -j ACCEPT",
+        },
     ];
 }

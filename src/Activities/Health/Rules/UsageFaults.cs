@@ -21,6 +21,7 @@ internal sealed class UsageFaults(ClusterSnapshot snapshot, TrafficPath path, Co
         IngressAddress => Restore("Ingress cannot be reached", "its address, firewall rules and haproxy"),
         LoadBalancer => Restore("A load balancer does not answer", "its elastic IP and firewall rules"),
         Route => Restore("Ingress does not route", "the controller's class, role and settings"),
+        Outbound => OfOutbound(),
         Creation => ByHand(
             "New workloads are refused",
             "Repair or delete the admission webhook that fails.",
@@ -35,11 +36,22 @@ internal sealed class UsageFaults(ClusterSnapshot snapshot, TrafficPath path, Co
             "No worker takes new pods",
             "Run `kubectl uncordon NODE` or `kubectl taint node NODE KEY-`, or add the taint to the spec.",
             Remedy.WorkersAreClosed),
+        Capacity => ByHand(
+            "The workers are full",
+            $"Run `masterplan worker-add {snapshot.Cluster}`, or lower the replicas or requests of a workload."),
         Start => ByHand("New pods do not start", $"Remove that cause on the node. {LogOf("kubelet")}"),
         Log => Restore("Logs cannot be read", "the kubelets' certificates, role binding and firewall rules"),
         Secret => Restore("Secrets cannot be read", "the masters' encryption keys"),
         _ => Restore("Tokens are refused", "the masters' keys for service accounts"),
     };
+
+    private Condition OfOutbound()
+    {
+        const string Work = "If the fault stays, check the node's iptables rules in FORWARD and POSTROUTING.";
+        var fault = ByHand("Pods cannot connect to the outside", Work, Remedy.StillFails);
+        var restart = NodeRemedies.OnNode(snapshot, path.From, TrafficFaults.NetworkRestartOf(snapshot.Plan));
+        return NodeRemedies.Prepend(fault, restart, "restores the rules for masquerading");
+    }
 
     private Condition OfPermission()
     {

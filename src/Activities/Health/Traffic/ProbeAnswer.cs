@@ -6,6 +6,8 @@ namespace Masterplan.Activities.Health.Traffic;
 /// <summary>The output of probe.sh on one node. The result is null if the node did not answer.</summary>
 internal sealed class ProbeAnswer(List<TrafficTest> tests, CommandResult? result)
 {
+    private const string NoSender = "The pod that should send it does not run.";
+
     private readonly ILookup<string, string> _lines = (result?.Output ?? "").Split('\n')
         .Select(line => line.Trim().Split(' ', 2))
         .ToLookup(words => words[0], words => words[^1]);
@@ -26,7 +28,9 @@ internal sealed class ProbeAnswer(List<TrafficTest> tests, CommandResult? result
         if (outcome is ["3", var program])
             return path.Lacking(FaultOf(program));
         if (test.Kind == PathKinds.Api && !_lines.Contains("pod"))
-            return path.Unknown("The pod that should send it does not run.");
+            return path.Unknown(NoSender);
+        if (test.Kind == UsageKinds.Outbound && !_lines.Contains("pod"))
+            return path.Skipped(NoSender);
 
         // Only the result 1 accuses the network.
         return outcome switch

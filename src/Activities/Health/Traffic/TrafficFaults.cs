@@ -18,6 +18,9 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading)
 
     private string Bootstrap => $"bootstrap {plan.Name}";
 
+    public static string NetworkRestartOf(ClusterPlan plan) =>
+        plan.Spec.Network.IsFlannel() ? "systemctl restart flanneld" : "pkill -KILL -x cilium-agent";
+
     public static Condition NoAdmission(TrafficPath path)
     {
         const string Work = "Repair or delete the admission webhook or policy that refuses pods.";
@@ -231,8 +234,7 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading)
 
     private string On(string node, string command) => $"ssh {plan.Name} {node} -- sudo {command}";
 
-    private string RestartNetwork(string node) =>
-        On(node, plan.Spec.Network.IsFlannel() ? "systemctl restart flanneld" : "pkill -KILL -x cilium-agent");
+    private string RestartNetwork(string node) => On(node, NetworkRestartOf(plan));
 
     /// <summary>Null for a master, whose reboot could cost the quorum.</summary>
     private string? Reboot(string node) => plan.FindNode(node)?.Role == NodeRole.Worker ? On(node, "systemctl reboot") : null;

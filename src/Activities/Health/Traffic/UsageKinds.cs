@@ -7,11 +7,13 @@ internal static class UsageKinds
     public const string IngressAddress = "ingress-address";
     public const string LoadBalancer = "load-balancer";
     public const string Route = "route";
+    public const string Outbound = "outbound";
     public const string Creation = "creation";
     public const string Leader = "leader";
     public const string Permission = "permission";
     public const string Controller = "controller";
     public const string Room = "room";
+    public const string Capacity = "capacity";
     public const string Start = "start";
     public const string Log = "log";
     public const string Secret = "secret";

@@ -7,7 +7,8 @@ using Masterplan.Activities.Specs;
 namespace Masterplan.Activities.Health.Traffic;
 
 /// <summary>
-/// The requests of visitors. Nodes send them with their test traffic, so this host's firewall has no say.
+/// The requests of visitors, and those of pods to the outside.
+/// Nodes send them with their test traffic, so this host's firewall has no say.
 /// A master holds no elastic IP of ingress or of a Service, so its requests take the way of a visitor's.
 /// </summary>
 internal sealed class Visits
@@ -19,8 +20,9 @@ internal sealed class Visits
 
     public List<TrafficTest> Tests { get; } = [];
 
-    public static bool Includes(TrafficPath path) =>
-        path.Kind is UsageKinds.IngressAddress or UsageKinds.Route or UsageKinds.LoadBalancer or Backend;
+    public static bool Includes(TrafficPath path) => path.Kind
+        is UsageKinds.IngressAddress or UsageKinds.Route or UsageKinds.Outbound
+        or UsageKinds.LoadBalancer or Backend;
 
     public static async Task<Visits> PlanAsync(ClusterScope scope, KubernetesApi api, TrafficTargets targets)
     {
@@ -29,6 +31,7 @@ internal sealed class Visits
         if (workers.Count == 0)
             return visits;
 
+        visits.Tests.AddRange(workers.SelectMany(worker => OutOf(targets, worker)));
         if (scope.Plan.Spec.AddOns.Ingress != IngressRules.None)
         {
             visits.Tests.AddRange(workers.SelectMany(worker => ToWorker(scope.Plan.Spec, targets, worker)));
@@ -65,6 +68,8 @@ internal sealed class Visits
                 path.Skipped($"The ingress controller answers the probe's page with {path.Detail}."),
             { Kind: UsageKinds.Route } =>
                 path.Failed($"Ingress on '{path.To}' does not route to the probe's page: {path.Detail}."),
+            { Kind: UsageKinds.Outbound } => path.Failed(
+                $"Pods on '{path.From}' do not reach {test.Address}, outside their network: {path.Detail}."),
             { Kind: UsageKinds.LoadBalancer } when !HasBackend(path.To) =>
                 path.Skipped($"Service '{path.To}' does not answer inside the cluster either."),
             { Kind: UsageKinds.LoadBalancer } =>
@@ -79,6 +84,15 @@ internal sealed class Visits
     private static string PlaceOf(TrafficTest test) => test.Address == $"http://{test.To}"
         ? $"its elastic IP {test.To}"
         : $"{test.Address} of '{test.To}'";
+
+    /// <summary>A node masquerades a pod's request to another node as it does one to the internet.</summary>
+    private static TrafficTest[] OutOf(TrafficTargets targets, string worker)
+    {
+        if (targets.PodOn(worker) is not { } pod || targets.NextTo(worker).FirstOrDefault() is not { } other)
+            return [];
+
+        return [new(worker, worker, UsageKinds.Outbound, targets.AddressOf(other), pod)];
+    }
 
     /// <summary>Older settings do not open these ports to other nodes.</summary>
     private static TrafficTest[] ToWorker(ClusterSpec spec, TrafficTargets targets, string worker)

@@ -161,7 +161,7 @@ run_test() {
     local address=${1#*,} output code result
     address=${address%,*}
     case ${1%%,*} in
-        pod | full-size | api | dns) needs "${pod_programs[@]}" || return ;;
+        pod | full-size | api | dns | outbound) needs "${pod_programs[@]}" || return ;;
     esac
     case ${1%%,*} in
         # The kubelet logs an error for each connection without a TLS handshake.
@@ -176,6 +176,7 @@ run_test() {
         webhook | new-endpoint) reaches "$address" 9 ;;
         service) connects "$address" 443 ;;
         api) answers "https://$address/livez" "${in_pod[@]}" ;;
+        outbound) answers "https://$address:10250/healthz" "${in_pod[@]}" ;;
         dns) resolves "$address" "${in_pod[@]}" ;;
         dns-server) resolves "$address" ;;
         ingress) answers "http://$address/.masterplan/ready" ;;

@@ -95,7 +95,7 @@ internal static class PendingPods
         if (waiting.Find(pod => IsIgnoredByScheduler(pod, AgeOf(pod))) is { } ignored)
             scheduler = scheduler.Failed($"{StaticPods.Scheduler} does not react to {Title(ignored)}.");
 
-        return [scheduler, .. paths.Values];
+        return [scheduler, FullWorkers.Judge(probe.Scope.Plan.Spec, waiting, now), .. paths.Values];
 
         TimeSpan AgeOf(V1Pod pod) => now - pod.CreationTimestamp() ?? TimeSpan.Zero;
     }

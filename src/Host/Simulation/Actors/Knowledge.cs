@@ -118,7 +118,8 @@ internal sealed class Knowledge(Terminal terminal)
         condition.Remedies.Any(remedy => remedy.When == when);
 
     private static bool Offers(Condition condition, Remedy wanted) =>
-        condition.Remedies.SelectMany(remedy => remedy.Commands).Any(wanted.Commands[0].SequenceEqual);
+        wanted.Commands is [var command, ..]
+        && condition.Remedies.SelectMany(remedy => remedy.Commands).Any(command.SequenceEqual);
 
     private bool IsOld(Condition fault) => _earlierFaults.Contains(fault.Key);
 

@@ -49,7 +49,11 @@ internal sealed class Traffic
     /// <summary>Only a single fault among three or more working nodes has exactly one right answer.</summary>
     public static async Task CheckCauseAsync(Scene scene)
     {
-        if (!IsCalm() || Faults(scene).ToList() is not [var fault] || await scene.Terminal.StatusAsync() is not { } status)
+        if (!IsCalm() || Faults(scene).ToList() is not [var fault])
+            return;
+
+        var expected = Expected();
+        if (await scene.Terminal.StatusAsync() is not { } status)
             return;
 
         var named = status.Conditions
@@ -57,8 +61,18 @@ internal sealed class Traffic
             .Where(condition => condition.Key == fault.Key || condition.Node is not null)
             .Select(condition => condition.Key);
         var keys = string.Join(" and ", named.DefaultIfEmpty("no cause"));
-        if (keys != fault.Key && IsCalm() && Faults(scene).Contains(fault))
+        var isUnchanged = IsCalm() && Faults(scene).Contains(fault) && expected.SetEquals(Expected());
+        if (isUnchanged && !expected.SetEquals(named))
             scene.Break(Promise.Cause, $"`masterplan status {scene.Name}` names {keys}, although {fault.Text}.");
+
+        // An upgrade that stops halfway may leave a node without kube-proxy.
+        HashSet<string> Expected() =>
+        [
+            fault.Key,
+            .. from node in scene.World.Nodes()
+               where scene.IsPlanned(node) && !node.Machine.Network.Runs("kube-proxy")
+               select $"traffic/kube-proxy/{node.Name}",
+        ];
 
         // Without its programs, a node cannot test all of its paths.
         bool IsCalm() => !scene.Runs.IsAnyWorking && !Instruments.Missing(scene).Any()

@@ -31,7 +31,7 @@ internal static class TrafficEvents
         Change(RunbookEvents.Cut, RunbookEvents.CutOffPodsAsync),
     ];
 
-    private static EventKind OfWorker(string name, NetworkFault fault, string happens)
+    public static EventKind OfWorker(string name, NetworkFault fault, string happens)
     {
         return new(name, Strike) { Steps = 1, Related = Rollouts };
 

@@ -2,6 +2,8 @@ using Masterplan.Activities.Nodes.Files;
 using Masterplan.Host.Simulation.Actors;
 using Masterplan.Host.Simulation.Checks;
 using Masterplan.Rehearsal.Kubernetes.Objects;
+using Masterplan.Rehearsal.Nodes.Traffic;
+using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Host.Simulation.Events;
 
@@ -27,6 +29,7 @@ internal static class UsageEvents
         new("lease-stuck", HoldLease) { Steps = 1 },
         new("workers-tainted", TaintWorkers) { Steps = 1 },
         new("role-unbound", Unbind) { Steps = 1 },
+        TrafficEvents.OfWorker("masquerading-lost", NetworkFault.LostMasquerading, "stops masquerading"),
     ];
 
     public static IEnumerable<Illness> Illnesses(Scene scene)
@@ -42,6 +45,13 @@ internal static class UsageEvents
 
         if (WorkersOf(scene) is [_, ..] workers && workers.TrueForAll(IsClosed))
             yield return new("usage/room", "no worker takes new pods");
+
+        // A node that lacks a program cannot run the test.
+        if (scene.World.Nodes().Any(IsUnmasked) && !Instruments.Missing(scene).Any())
+            yield return new("usage/outbound", "pods reach nothing outside their network");
+
+        bool IsUnmasked(NodeState node) =>
+            node.IsReady && scene.IsPlanned(node) && node.Machine.Network.Has(NetworkFault.LostMasquerading);
 
         bool IsStuck(string name) => LeaseOf(scene, name).Text("spec", "holderIdentity") == Ghost;
 

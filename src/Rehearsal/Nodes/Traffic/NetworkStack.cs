@@ -12,6 +12,7 @@ public enum NetworkFault
     DroppedVxlan,
     SmallMtu,
     LostServiceRules,
+    LostMasquerading,
 }
 
 /// <summary>One machine's part of the data plane. Unlike on a real node, routes and rules end with the program that wrote them.</summary>
@@ -64,14 +65,18 @@ public sealed class NetworkStack(SimulatedMachine machine)
             machine.Disk.Delete(FileOf(fault));
     }
 
-    internal bool Runs(string container) =>
+    public bool Runs(string container) =>
         machine.Containers.Pods.Any(pod => pod.Containers.Any(one => one.Name == container && one.State == "running"));
 
     /// <summary>A program writes its routes or rules at its start.</summary>
     internal void NoteStart(string program)
     {
         if (program is "flanneld" or "cilium-agent")
+        {
             Set(NetworkFault.LostRoutes, isOn: false);
+            Set(NetworkFault.LostMasquerading, isOn: false);
+        }
+
         if (program is "kube-proxy")
             Set(NetworkFault.LostServiceRules, isOn: false);
     }

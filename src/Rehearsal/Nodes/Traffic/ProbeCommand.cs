@@ -60,7 +60,7 @@ internal sealed class ProbeCommand(SimulatedMachine machine, string podUid, stri
             "node" or "ingress" or "ingress-address" or "route" => ["curl"],
             "pod" => [.. toEnter, "ping", "socat"],
             "full-size" => [.. toEnter, "ip", "ping"],
-            "api" => [.. toEnter, "curl"],
+            "api" or "outbound" => [.. toEnter, "curl"],
             "dns" => [.. toEnter, "dig"],
             "dns-server" => ["dig"],
             _ => ["socat"],
@@ -97,6 +97,8 @@ internal sealed class ProbeCommand(SimulatedMachine machine, string podUid, stri
         ["webhook", _, var node] => ReachesPodsOn(node),
         ["service" or "new-endpoint", ..] => Stack.HasServiceRules,
         ["api", ..] => CanSend && Stack.HasServiceRules,
+        ["outbound", var address, var node] =>
+            CanSend && !Stack.Has(NetworkFault.LostMasquerading) && Passes(["node", address, node]),
         ["dns", ..] => CanSend && ReachesService("kube-system", "kube-dns") && Resolves(),
         ["dns-server", ..] => Stack.Runs("coredns") && Resolves(),
         ["ingress", ..] => Stack.Runs("haproxy") && (Stack.Runs("traefik") || ReachesService("nginx-ingress", "nginx-ingress")),

@@ -74,6 +74,32 @@ public sealed class UsageReadingsTests
         PendingPods.IsIgnoredByScheduler(PodOf(pod), TimeSpan.FromSeconds(age)).ShouldBe(isIgnored);
 
     [Theory]
+    [InlineData("ReplicaSet", "500m", 0, "2 Insufficient cpu", 2, "fails")]
+    [InlineData("StatefulSet", "0", 0, "2 Too many pods", 2, "fails")]
+    [InlineData("ReplicaSet", "500m", 0, "2 Insufficient cpu", 1, "works")]
+    [InlineData("ReplicaSet", "64", 0, "2 Insufficient cpu", 2, "works")]
+    [InlineData("ReplicaSet", "500m", -1, "2 Insufficient cpu", 2, "works")]
+    [InlineData("Job", "500m", 0, "2 Insufficient cpu", 2, "works")]
+    [InlineData("ReplicaSet", "500m", 0, "2 Insufficient nvidia.com/gpu", 2, "works")]
+    [InlineData("ReplicaSet", "500m", 0, "1 Insufficient cpu, 1 node(s) were unschedulable", 2, "works")]
+    [InlineData("ReplicaSet", "500m", 0, "2 Insufficient cpu", 14, "works", "example.org:8443")]
+    [InlineData("ReplicaSet", "500m", 0, "2 Insufficient cpu", 16, "fails", "example.org:8443")]
+    public void Workers_are_full_if_an_ordinary_pod_finds_no_room(
+        string owner, string cores, int priority, string reasons, int minutes, string result, string scaler = "")
+    {
+        var pod = PodOf($$"""
+            metadata:
+              creationTimestamp: "1970-01-01T00:00:00Z"
+              ownerReferences: [{kind: {{owner}}, controller: true}]
+            spec: {priority: {{priority}}, containers: [{resources: {requests: {cpu: "{{cores}}"} } }]}
+            status: {conditions: [{reason: Unschedulable, message: "0/2 nodes are available: {{reasons}}."}]}
+            """);
+        var spec = TestPlans.Plan().Spec with { AddOns = new() { Autoscaler = scaler } };
+
+        FullWorkers.Judge(spec, [pod], Now.AddMinutes(minutes).UtcDateTime).Result.ShouldBe(result);
+    }
+
+    [Theory]
     [InlineData("0.0.0.0/0", true)]
     [InlineData("203.0.113.0/24", true)]
     [InlineData("203.0.113.0/25", false)]

@@ -14,6 +14,7 @@ public sealed class UsageRuleTests
     [Theory]
     [InlineData("api-address/192.0.2.1", "usage/api-address/192.0.2.1")]
     [InlineData("secret/demo-master-2", "usage/secret/demo-master-2")]
+    [InlineData("outbound/demo-worker-1 capacity/", "usage/outbound/demo-worker-1 usage/capacity")]
     [InlineData("log/demo-master-1 log/demo-worker-1", "usage/log")]
     [InlineData("route/demo-worker-1 permission/traefik", "usage/permission/traefik")]
     [InlineData("route/ permission/kube-scheduler", "usage/route usage/permission/kube-scheduler")]
