@@ -8,8 +8,8 @@ public sealed class ReportRunProblems : DurableActivity
 {
     protected override async Task<Progress> AttemptAsync(ActivityExecutionContext context, CancellationToken cancellationToken)
     {
-        if (context.GetRequiredService<Notifier>().HasChannels)
-            await context.GetRequiredService<IProblemReports>().OfRunsAsync(cancellationToken);
+        if (context.GetService<IProblemReports>() is { } reports)
+            await reports.OfRunsAsync(cancellationToken);
         return Progress.Done;
     }
 }

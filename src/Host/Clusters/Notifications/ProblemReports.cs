@@ -31,8 +31,12 @@ internal sealed class ProblemReports(
 
     public async Task OfRunsAsync(CancellationToken cancellationToken)
     {
-        List<Notice> current = [.. await SuspendedAsync(cancellationToken), .. await FailedAsync(cancellationToken)];
-        await notifier.ReconcileAsync(current, problem => Is(problem, Suspended) || Is(problem, Failed), cancellationToken);
+        if (notifier.HasChannels)
+        {
+            List<Notice> current = [.. await SuspendedAsync(cancellationToken), .. await FailedAsync(cancellationToken)];
+            await notifier.ReconcileAsync(current, problem => Is(problem, Suspended) || Is(problem, Failed), cancellationToken);
+        }
+
         await hooks.HandOverOrphansAsync(cancellationToken);
     }
 
