@@ -46,7 +46,7 @@ public sealed class EveryFieldTests
           "autoUpgrade": "patch", "health.http": [{"name": "shop", "url": "https://shop.example.org"}],
           "health.prometheus": [{"name": "up", "url": "https://prometheus.example.org", "query": "up", "min": "1"}],
           "health.jobs": [{"name": "smoke", "image": "busybox"}], "backup.volumes": [{"namespace": "shop"}],
-          "everyMinutes": 15, "hooks": [{"name": "silence", "before": "unknown"}],
+          "autoUpgradeFollows": "staging", "everyMinutes": 15, "hooks": [{"name": "silence", "before": "unknown"}],
           "triggers": [{"name": "nightly", "workflow": "cluster-backup", "cron": "0 3 * * *"}],
           "firewallRules": [{"ports": ["9100"], "cidrs": ["203.0.113.0/24"]}], "level": "restricted", "exemptNamespaces": ["monitoring"]
         }
