@@ -45,7 +45,7 @@ internal static class PkiFiles
                 context.LocalApiServer,
                 context.Authorities[CertificateAuthorityName.Kubernetes],
                 component,
-                context.Certificates[profile]));
+                Issued(context, profile)));
 
     private static IEnumerable<NodeFile> Flanneld(NodeContext context) =>
     [
@@ -87,9 +87,16 @@ internal static class PkiFiles
 
     private static NodeFile[] Leaf(NodeContext context, string profile, string path) =>
     [
-        TextFile.Readable($"{path}.crt", context.Certificates[profile].Certificate),
-        TextFile.Secret($"{path}.key", context.Certificates[profile].PrivateKey),
+        TextFile.Readable($"{path}.crt", Issued(context, profile).Certificate),
+        TextFile.Secret($"{path}.key", Issued(context, profile).PrivateKey),
     ];
+
+    /// <summary>The records lack the certificates of an adopted node until its next bootstrap.</summary>
+    private static IssuedCertificate Issued(NodeContext context, string profile) =>
+        context.Certificates.GetValueOrDefault(profile) ?? throw new NodeException(
+            $"The records lack the certificate '{profile}' of '{context.Node.Name}'. "
+                + $"`masterplan bootstrap {context.Plan.Name}` issues it.",
+            isTransient: false);
 }
 
 internal static class TextFile
