@@ -58,6 +58,10 @@ internal sealed class HostGauges(IWorkflowInstances instances, ClusterWatch clus
                     continue;
                 _clusters = await clusters.AllAsync(stoppingToken, ClustersAtOnce);
                 periodsLeft = Math.Max(PeriodsBetweenClusters, _clusters.Count / ClustersPerPeriod);
+
+                // The replaced looks of many clusters are old garbage, which would stay until the next round's peak.
+                if (periodsLeft > PeriodsBetweenClusters)
+                    GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
             }
             catch (Exception) when (!stoppingToken.IsCancellationRequested)
             {
