@@ -39,6 +39,7 @@ public sealed class OutdatedRecordsTests
     }
 
     [Fact]
+    [Trait("Needs", "time")]
     public async Task A_database_from_between_the_phases_of_a_rotation_does_not_bring_the_old_trust_back()
     {
         await using var stage = new Stage();

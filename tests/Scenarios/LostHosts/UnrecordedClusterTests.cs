@@ -9,6 +9,7 @@ namespace Masterplan.Scenarios.LostHosts;
 public sealed class UnrecordedClusterTests
 {
     [Fact]
+    [Trait("Needs", "time")]
     public async Task Every_command_of_a_host_without_records_names_the_way_to_them_and_leaves_it_open()
     {
         await using var stage = new Stage();

@@ -68,6 +68,7 @@ public sealed class FindingTests
     }
 
     [Fact]
+    [Trait("Needs", "time")]
     public async Task Machines_that_a_cancelled_removal_has_left_are_named_with_the_command_that_deletes_them()
     {
         await using var stage = new Stage();

@@ -146,6 +146,7 @@ public sealed class RecoveryTests
     }
 
     [Fact]
+    [Trait("Needs", "time")]
     public async Task A_worker_that_is_powered_off_neither_stalls_nor_rejects_a_patch()
     {
         await using var stage = new Stage();

@@ -17,7 +17,7 @@ public sealed class RunbookBesideRotationTests
 
         var ended = (await stage.RunAsync(Run)).ShouldSucceed();
 
-        ended.Output.ShouldContain("is changing");
+        ended.Output.ShouldContain("for the rotation on demo-worker-2");
         ended.Summary["warnings"].ShouldNotContain("cut off");
         (await rotation.EndAsync()).ShouldSucceed();
     }

@@ -34,6 +34,7 @@ public sealed class SoakClaimTests
     }
 
     [Fact]
+    [Trait("Needs", "time")]
     public async Task A_rejected_soak_asks_again_although_health_has_recovered()
     {
         await using var stage = new Stage();

@@ -109,6 +109,7 @@ public sealed class UsersRunTests
     }
 
     [Fact]
+    [Trait("Needs", "time")]
     public async Task A_run_that_has_returned_its_node_holds_nothing()
     {
         await using var stage = await StageAsync(Drain, Uncordon, Pause);

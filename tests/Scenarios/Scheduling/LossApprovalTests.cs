@@ -9,6 +9,7 @@ public sealed class LossApprovalTests
     private const string AtOne = "0 13 * * *";
 
     [Fact]
+    [Trait("Needs", "time")]
     public async Task A_triggered_restore_waits_for_its_approval_and_backups_continue()
     {
         await using var stage = await WithBackupAsync();

@@ -18,6 +18,7 @@ public sealed class SelftestTests
     ];
 
     [Fact]
+    [Trait("Needs", "time")]
     public async Task Killed_selftest_continues_and_passes_every_stage()
     {
         await using var stage = new Stage();

@@ -4,6 +4,7 @@ namespace Masterplan.Scenarios.Simulation;
 public sealed class EventKindTests
 {
     [Theory]
+    [Trait("Needs", "time")]
     [InlineData(1, "own-drain maintenance@1; own-reboot#1 worker-dies@2",
         "own-drain has succeeded | own-reboot has succeeded")]
     [InlineData(1, "scheduler-fails; add-on-stopped",

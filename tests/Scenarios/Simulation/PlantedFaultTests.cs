@@ -63,6 +63,7 @@ public sealed partial class PlantedFaultTests
         Simulating.Shipped("cluster-upgrade").Without("Workers"));
 
     [Fact]
+    [Trait("Needs", "time")]
     [Trait(Breaks, "takeover")]
     public Task Backup_that_takes_no_snapshot_is_found() => ShouldBreakAsync(
         "`masterplan backup demo` did not succeed", Quiet(days: 1),
@@ -76,6 +77,7 @@ public sealed partial class PlantedFaultTests
         Simulating.Shipped("node-reboot").Without("Turn.Uncordon"));
 
     [Fact]
+    [Trait("Needs", "time")]
     [Trait(Breaks, "calendar")]
     public Task Reboots_that_ignore_the_windows_are_found() =>
         ShouldBreakAsync("outside the workers' window", Only("os-update"), RebootsWithoutWindows());
@@ -96,6 +98,7 @@ public sealed partial class PlantedFaultTests
     }
 
     [Fact]
+    [Trait("Needs", "time")]
     [Trait(Breaks, "leader")]
     public Task Leader_that_is_powered_off_without_a_handover_is_found()
     {
@@ -114,7 +117,9 @@ public sealed partial class PlantedFaultTests
     [Trait("Length", "long")]
     [Trait(Breaks, "backups")]
     public Task Backups_that_never_reach_the_bucket_are_found() => ShouldBreakAsync(
-        "no backup in the bucket", Quiet(days: 3), Simulating.Shipped("etcd-backup").Without("CopyToBucket"));
+        "no backup in the bucket", Quiet(days: 3),
+        Simulating.Shipped("etcd-backup").Without("CopyToBucket"),
+        Simulating.Shipped("cluster-backup").Without("CopyToBucket"));
 
     [Fact]
     [Trait("Length", "long")]

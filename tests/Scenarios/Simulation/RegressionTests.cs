@@ -13,6 +13,7 @@ public sealed class RegressionTests
     private const string Shop = "health: {http: [{name: shop, url: 'https://shop.example.org/healthz'}]}";
 
     [Theory]
+    [Trait("Needs", "time")]
     [InlineData(3, "rotate-key etcd-stops@1",
         "is suspended | An etcd member is down | rotation has succeeded")]
     [InlineData(3, "backup; etcd-stops master-dies#3", "etcd has no quorum | master-replace has succeeded")]
@@ -31,6 +32,7 @@ public sealed class RegressionTests
         WithLateOperator(masters, episodes).ShouldReachAsync(situation);
 
     [Theory]
+    [Trait("Needs", "time")]
     [InlineData(1, "upgrade cancel@10", "upgrade was cancelled | upgrade has succeeded")]
     [InlineData(3, "backup; masters-lost#2 cancel@9; masters-lost#1 cancel@20",
         "was cancelled | was cancelled | recovery has succeeded")]
@@ -80,7 +82,7 @@ public sealed class RegressionTests
     [InlineData(5, "backup; master-dies master-dies", "delete it | master-replace has succeeded")]
     [InlineData(1, "worker-dies host-killed@2; worker-dies cloud-away@3",
         "starts again | could not be repaired | The operator")]
-    [InlineData(1, "backup; upgrade master-hangs@12", "Restart the instance | upgrade has succeeded")]
+    [InlineData(1, "backup; upgrade master-hangs@20", "Restart the instance | upgrade has succeeded")]
     public Task Failed_nodes_get_care_beside_a_run(
         int masters, string episodes, string situation, string spec = "") =>
         Script.Of(masters, episodes, spec).ShouldReachAsync(situation);

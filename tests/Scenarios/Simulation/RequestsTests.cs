@@ -6,6 +6,7 @@ namespace Masterplan.Scenarios.Simulation;
 public sealed class RequestsTests
 {
     [Fact]
+    [Trait("Needs", "time")]
     public Task Replacement_of_a_master_refuses_no_request() =>
         Script.Of(masters: 3, "master-replace", moreSpec: "").ShouldReachAsync("master-replace has succeeded");
 

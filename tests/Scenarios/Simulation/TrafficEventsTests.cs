@@ -9,6 +9,7 @@ namespace Masterplan.Scenarios.Simulation;
 public sealed class TrafficEventsTests
 {
     [Fact]
+    [Trait("Needs", "time")]
     public Task Each_fault_gets_its_cause_and_a_remedy_that_helps() => PlayAsync(
         "routes-lost; vxlan-dropped; small-mtu; service-rules-lost; dns-typo; dns-stopped",
         "restart flanneld", "iptables -t raw -D", "mtu 1500", "-x kube-proxy", "masterplan bootstrap");
@@ -43,6 +44,7 @@ public sealed class TrafficEventsTests
     }
 
     [Fact]
+    [Trait("Needs", "time")]
     public Task A_missing_program_is_named_and_restored() => PlayAsync("program-lost; program-lost", "Restore the program");
 
     [Theory]
