@@ -4,6 +4,7 @@ using System.Text.Json.Serialization;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Gates;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;
 
 namespace Masterplan.Activities.Frames;
@@ -107,7 +108,9 @@ public sealed class OperationFrame : Frame
     {
         var hasSkippedMasters = Rules.ChosenMasters is { } variable
             && context.GetVariable<object>(variable) is ICollection { Count: 0 };
-        return context.GetProperty<bool>(IsUnattendedKey) || hasSkippedMasters;
+        return context.GetProperty<bool>(IsUnattendedKey)
+            || hasSkippedMasters
+            || SkippedNodes.BeganWithoutMaster(context);
     }
 
     private ValueTask OnStepCompletedAsync(ActivityCompletedContext completed) => ContinueAfterAsync(completed);
