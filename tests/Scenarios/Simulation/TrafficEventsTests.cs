@@ -83,6 +83,16 @@ public sealed class TrafficEventsTests
         outcome.Violation.ShouldNotBeNull(outcome.Told()).Promise.ShouldBe(Promise.Gate, outcome.Told());
     }
 
+    [Fact]
+    [Trait("Length", "long")]
+    public Task DNS_may_gather_on_the_only_worker_that_is_not_cut_off()
+    {
+        var script = Script.Of(masters: 1, "upgrade vxlan-dropped@before");
+        var twoWorkers = script.Spec with { Workers = script.Spec.Workers with { Count = 2 } };
+
+        return (script with { Spec = twoWorkers }).ShouldReachAsync("drops VXLAN | upgrade has succeeded");
+    }
+
     private static async Task PlayAsync(string episodes, params string[] remedies)
     {
         var outcome = await Simulating.PlayAsync(Script.Of(masters: 1, episodes));

@@ -97,8 +97,10 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
         if (!isOperation || !_wasDnsSpread || !WasCalm || DnsNodes(scene).CountBy(name => name).ToList() is not [(var only, > 1)])
             return null;
 
-        // The taint of a cordon outlasts it for a moment.
-        var free = nodes.Count(node => node is { IsReady: true, IsCordoned: false, Taints: [] or ["node.kubernetes.io/unschedulable"] });
+        // A worker that is cut off must get no pod. The taint of a cordon outlasts it for a moment.
+        var free = nodes
+            .Where(node => Traffic.BrokenPart(node) is null)
+            .Count(node => node is { IsReady: true, IsCordoned: false, Taints: [] or ["node.kubernetes.io/unschedulable"] });
         return free > 1 ? $"all pods of CoreDNS are on '{only}'" : null;
     }
 

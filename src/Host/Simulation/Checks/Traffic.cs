@@ -106,7 +106,7 @@ internal sealed class Traffic
 
     private static bool IsSpoiled(NodeState node) => node.Machine.Network.HasBrokenVersion || node.Machine.Network.NotForwarding.Any();
 
-    private static string? BrokenPart(NodeState node)
+    public static string? BrokenPart(NodeState node)
     {
         var network = node.Machine.Network;
         if (IsSpoiled(node) || network.Has(NetworkFault.LostRoutes) || network.Has(NetworkFault.DroppedVxlan))
