@@ -30,7 +30,12 @@ internal static class FaultList
         },
         new("kube-proxy-removed", Place.Worker, "kube-proxy")
         {
-            Break = $"{RemovePod("kube-proxy")}; nft delete table ip kube-proxy",
+            // The node's nft 1.0 crashes on a table that a newer nft has written.
+            Break = $"""
+                kill -STOP {ProcessOf("kube-proxy")}
+                crictl exec $(crictl ps --quiet --name kube-proxy) nft delete table ip kube-proxy
+                {RemovePod("kube-proxy")}
+                """,
             Undo = $"mv {Saved} {Manifests}/kube-proxy.yaml",
         },
         new("coredns-scaled-down", Place.Cluster, "coredns")
