@@ -48,9 +48,11 @@ internal sealed class UsageFaults(ClusterSnapshot snapshot, TrafficPath path, Co
     private Condition OfOutbound()
     {
         const string Work = "If the fault stays, check the node's iptables rules in FORWARD and POSTROUTING.";
-        var fault = ByHand("Pods cannot connect to the outside", Work, Remedy.StillFails);
         var restart = NodeRemedies.OnNode(snapshot, path.From, TrafficFaults.NetworkRestartOf(snapshot.Plan));
-        return NodeRemedies.Prepend(fault, restart, "restores the rules for masquerading");
+        return condition.Fails("Pods cannot connect to the outside", path.Detail).Advise(
+            $"`masterplan {restart}` restores the rules for masquerading. {Work}",
+            Remedy.Run(Remedy.Always, restart),
+            Remedy.Work(Remedy.StillFails, Work));
     }
 
     private Condition OfPermission()
