@@ -112,8 +112,10 @@ internal sealed class DrainPreview
         var cutOff = _cutOff is null ? [] : (await _cutOff).Keys;
         foreach (var worker in cutOff)
         {
-            // The reboot or replacement that follows its own drain may repair the worker.
-            foreach (var drain in _drains.TakeWhile(drain => drain.Node != worker))
+            var meanwhile = IsRenewed(scope, worker)
+                ? _drains.TakeWhile(drain => drain.Node != worker)
+                : _drains.Where(drain => drain.Node != worker);
+            foreach (var drain in meanwhile)
                 drain.Moment.Cordons[worker] = true;
         }
 
@@ -147,6 +149,11 @@ internal sealed class DrainPreview
             return exception.Message;
         }
     }
+
+    /// <summary>A reboot or a new machine usually repairs a worker that is cut off. An upgrade does not.</summary>
+    private static bool IsRenewed(ClusterScope scope, string worker) =>
+        scope.Preview!.GetsNewMachine(worker)
+        || scope.Preview.Changes.Any(change => change.Data.Verb == Verbs.Reboot && change.Data.Name == worker);
 
     /// <summary>No drain evicts their pods, but their last node may go.</summary>
     private static async Task ReportDaemonSetsAsync(

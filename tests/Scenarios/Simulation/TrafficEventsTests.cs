@@ -30,6 +30,12 @@ public sealed class TrafficEventsTests
 
     [Fact]
     [Trait("Length", "long")]
+    public Task Masquerading_is_restored_after_the_remedy_of_another_fault() => Script
+        .Of(masters: 1, "masquerading-lost#0 worker-dies#1", "repair: {enabled: false}")
+        .ShouldReachAsync("stops masquerading | restart flanneld");
+
+    [Fact]
+    [Trait("Length", "long")]
     public Task A_node_without_kube_proxy_is_named_beside_another_fault()
     {
         var removal = new EventKind("kube-proxy-removed", (scene, _) =>
@@ -83,14 +89,16 @@ public sealed class TrafficEventsTests
         outcome.Violation.ShouldNotBeNull(outcome.Told()).Promise.ShouldBe(Promise.Gate, outcome.Told());
     }
 
-    [Fact]
+    [Theory]
     [Trait("Length", "long")]
-    public Task DNS_may_gather_on_the_only_worker_that_is_not_cut_off()
+    [InlineData(0, "demo-worker-2")]
+    [InlineData(1, "demo-worker-1")]
+    public Task An_upgrade_keeps_its_promises_if_one_of_two_workers_is_cut_off(int seed, string worker)
     {
-        var script = Script.Of(masters: 1, "upgrade vxlan-dropped@before");
+        var script = Script.Of(masters: 1, $"rotate-key; upgrade vxlan-dropped#{seed}@before");
         var twoWorkers = script.Spec with { Workers = script.Spec.Workers with { Count = 2 } };
 
-        return (script with { Spec = twoWorkers }).ShouldReachAsync("drops VXLAN | upgrade has succeeded");
+        return (script with { Spec = twoWorkers }).ShouldReachAsync($"'{worker}' gets | upgrade has succeeded");
     }
 
     private static async Task PlayAsync(string episodes, params string[] remedies)
