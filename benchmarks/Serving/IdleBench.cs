@@ -11,7 +11,7 @@ internal static class IdleBench
 {
     private const int BootstrapsAtOnce = 3;
     private static readonly Option<int> Clusters = new("--clusters") { Description = "How many clusters, each of one master and three workers.", DefaultValueFactory = _ => 30 };
-    private static readonly Option<double> Minutes = new("--minutes") { Description = "How long to measure.", DefaultValueFactory = _ => 5 };
+    private static readonly Option<double> Minutes = new("--minutes") { Description = "How long to measure.", DefaultValueFactory = _ => 7.5 };
     private static readonly Dictionary<string, string> Settings = new() { ["MASTERPLAN_LARGE_QUOTAS"] = "true" };
 
     /// <summary>The first checks compile their code.</summary>
