@@ -38,7 +38,7 @@ internal sealed class UsageFaults(ClusterSnapshot snapshot, TrafficPath path, Co
             Remedy.WorkersAreClosed),
         Capacity => ByHand(
             "The workers are full",
-            $"Run `masterplan worker-add {snapshot.Cluster}`, or lower the replicas or requests of a workload."),
+            "Add workers, or lower the replicas or requests of a workload."),
         Start => ByHand("New pods do not start", $"Remove that cause on the node. {LogOf("kubelet")}"),
         Log => Restore("Logs cannot be read", "the kubelets' certificates, role binding and firewall rules"),
         Secret => Restore("Secrets cannot be read", "the masters' encryption keys"),
