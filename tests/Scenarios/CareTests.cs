@@ -29,9 +29,9 @@ public sealed class CareTests
 
     [Theory]
     [Trait("Length", "long")]
-    [InlineData("demo-worker-1", 3)]
-    [InlineData("demo-master-1", 1)]
-    public async Task Maintenance_and_renewal_skip_a_stopped_node_and_name_it(string stopped, int reboots)
+    [InlineData("demo-worker-1", 3, 0)]
+    [InlineData("demo-master-1", 1, 3)]
+    public async Task Maintenance_and_renewal_skip_a_stopped_node_and_name_it(string stopped, int reboots, int exitCode)
     {
         await using var stage = new Stage();
         await stage.BootstrapAsync(masters: 3, workers: 1);
@@ -43,9 +43,14 @@ public sealed class CareTests
             await stage.UntilAsync(async () => (await cloud.Instances.GetAsync(instance.Id)).State == InstanceState.Stopped);
         }
 
-        var maintained = (await stage.RunAsync("maintenance", "demo", "--now")).ShouldSucceed();
+        var maintained = (await stage.RunAsync("maintenance", "demo", "--now")).ShouldExitWith(exitCode);
         maintained.Summary["warnings"].ShouldContain($"Node '{stopped}' is away and was skipped");
         (await stage.ChangesAsync(maintained.Run)).Count(change => change.EndsWith(": reboot", StringComparison.Ordinal)).ShouldBe(reboots);
+        if (exitCode != 0)
+        {
+            maintained.Incidents.ShouldHaveSingleItem().ShouldContain("The control plane is not healthy");
+            (await stage.RunAsync("runs", "cancel", maintained.Run)).ShouldSucceed();
+        }
 
         var renewed = (await stage.RunAsync("certificates", "demo", "--renew", "--all")).ShouldSucceed();
         renewed.Summary["warnings"].ShouldContain($"Node '{stopped}' is away and was skipped");

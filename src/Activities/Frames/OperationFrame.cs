@@ -4,7 +4,6 @@ using System.Text.Json.Serialization;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Gates;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;
 
 namespace Masterplan.Activities.Frames;
@@ -108,9 +107,7 @@ public sealed class OperationFrame : Frame
     {
         var hasSkippedMasters = Rules.ChosenMasters is { } variable
             && context.GetVariable<object>(variable) is ICollection { Count: 0 };
-        return context.GetProperty<bool>(IsUnattendedKey)
-            || hasSkippedMasters
-            || SkippedNodes.BeganWithoutMaster(context);
+        return context.GetProperty<bool>(IsUnattendedKey) || hasSkippedMasters;
     }
 
     private ValueTask OnStepCompletedAsync(ActivityCompletedContext completed) => ContinueAfterAsync(completed);

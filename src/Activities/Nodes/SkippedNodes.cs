@@ -6,8 +6,6 @@ namespace Masterplan.Activities.Nodes;
 internal static class SkippedNodes
 {
     private const string Field = "skippedNodes";
-    private const string MastersKey = "MastersAtStart";
-    private const string Away = "away";
 
     public static void Report(ClusterScope scope, IEnumerable<string> nodes, string warning)
     {
@@ -23,15 +21,4 @@ internal static class SkippedNodes
 
         return (fields[Field] as JsonArray ?? []).Select(node => $"{node}");
     }
-
-    /// <summary>Only the first call counts, because the run itself may have harmed a master since.</summary>
-    public static void NoteMasters(ActivityExecutionContext context, bool isOneAway)
-    {
-        var workflow = context.WorkflowExecutionContext;
-        if (workflow.GetProperty<string>(MastersKey) is null)
-            workflow.SetProperty(MastersKey, isOneAway ? Away : "present");
-    }
-
-    public static bool BeganWithoutMaster(ActivityExecutionContext context) =>
-        context.WorkflowExecutionContext.GetProperty<string>(MastersKey) == Away;
 }

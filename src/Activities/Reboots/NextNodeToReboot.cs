@@ -36,7 +36,6 @@ public sealed class NextNodeToReboot : ClusterActivity, IPreviewed
         if (survey.LookAgain(scope) is { } waiting)
             return waiting;
 
-        SkippedNodes.NoteMasters(scope.Context, survey.IsMasterAway(scope.Plan));
         var rows = await scope.Registry.NodesAsync(scope.Cluster, scope.CancellationToken);
         var expected = scope.Tempo.ToReal(Expected(rows));
         var due = nodes.FindAll(node => survey.NeedReboot.Contains(node.Name));
