@@ -9,6 +9,7 @@ public sealed class RegressionTests
     private const string Surge = "maintenance: {maxSurge: 1}";
     private const string TwoAtOnce = "maintenance: {maxUnavailable: 2}";
     private const string NoRepair = "repair: {enabled: false}";
+    private const string MasterRepair = "repair: {masters: true}";
     private const string Frozen = "maintenance: {freezes: [2027-01-05..2027-01-08]}";
     private const string Shop = "health: {http: [{name: shop, url: 'https://shop.example.org/healthz'}]}";
 
@@ -166,6 +167,16 @@ public sealed class RegressionTests
     public Task A_bad_update_that_a_person_has_booted_gets_a_remedy() =>
         WithLateOperator(masters: 3, "backup; spec-flag cutting-os-update@2 portal-reboot@3")
             .ShouldReachAsync("ends with 13 | Pods are cut off | pinned.yaml | maintenance has succeeded");
+
+    [Fact]
+    [Trait("Length", "long")]
+    public Task An_update_continues_after_the_repair_of_a_master_that_died_in_its_reboot()
+    {
+        var script = Script.Of(masters: 3, "backup; maintenance master-dies#1@8 cancel@8", MasterRepair);
+
+        return (script with { Seed = 2 }).ShouldReachAsync(
+            "master-repair has succeeded | An update of Flatcar has failed | --retry-update");
+    }
 
     [Theory]
     [Trait("Length", "long")]

@@ -19,6 +19,7 @@ internal sealed class Recovery(Scene scene, Pacer pacer, CalendarWork windows)
     private static readonly TimeSpan LongestPause = TimeSpan.FromHours(20);
     private readonly Operator _operator = new(scene, pacer);
     private readonly Attention _attention = new(scene);
+    private DateTimeOffset _lastRest;
     private DateTimeOffset _calmSince;
     private int _calmVisits;
 
@@ -47,6 +48,7 @@ internal sealed class Recovery(Scene scene, Pacer pacer, CalendarWork windows)
             pause = await ContinueAsync(faults, pause);
         }
 
+        _lastRest = scene.Now;
         _operator.Dismiss();
         (scene.Insisted, scene.IsTakingOver) = (null, false);
     }
@@ -110,10 +112,21 @@ internal sealed class Recovery(Scene scene, Pacer pacer, CalendarWork windows)
             faults.Add(new(Promise.Recovery, "a spec is half applied"));
         if (Differences.StaleBackup(scene) is { } stale)
             faults.Add(new(Promise.Backups, stale));
+        if (IsUpdateStopped())
+            faults.Add(new(Promise.Updates, "the reboots into an update are still stopped"));
         if (faults.Count == 0 && scene.IsTakingOver && await Takeover.FindUnfinishedAsync(scene) is { } open)
             faults.Add(new(Promise.Takeover, open));
         return faults;
     }
+
+    /// <summary>
+    /// Only a person can say whether an update has killed a machine, and a notification calls that person.
+    /// Without a failed machine, nothing excuses the stop.
+    /// </summary>
+    private bool IsUpdateStopped() =>
+        scene.Injuries.Last >= _lastRest
+        && scene.Internet.OpenProblems.Any(notice => notice.Cause == $"cluster/{scene.Name}/os-update")
+        && scene.World.Nodes().Any(node => node.WaitsForReboot);
 
     private Task<IReadOnlyList<NodeClaim>> NodeClaimsAsync()
     {
