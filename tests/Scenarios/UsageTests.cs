@@ -23,6 +23,7 @@ public sealed class UsageTests
         (await stage.MachineAsync("demo-worker-1")).Programs.Remove("runc");
         objects.Delete("pods", objects.PodsOn("demo-worker-1").Single(pod => !pod.IsMirror()));
         await ShouldFailAsync(stage, "start/demo-worker-1");
+        (await stage.RunPlainAsync("status", "demo")).Output.ShouldContain("Not tested: Outgoing traffic.");
 
         objects.Change("leases", objects.Find("leases", "kube-system", "kube-scheduler")!, lease =>
             lease["spec"] = Json.Of(("holderIdentity", "ghost"), ("leaseDurationSeconds", 86400)));

@@ -31,7 +31,7 @@ internal sealed class Visits
         if (workers.Count == 0)
             return visits;
 
-        visits.Tests.AddRange(workers.SelectMany(worker => OutOf(targets, worker)));
+        visits.PlanOutbound(targets, workers);
         if (scope.Plan.Spec.AddOns.Ingress != IngressRules.None)
         {
             visits.Tests.AddRange(workers.SelectMany(worker => ToWorker(scope.Plan.Spec, targets, worker)));
@@ -86,12 +86,18 @@ internal sealed class Visits
         : $"{test.Address} of '{test.To}'";
 
     /// <summary>A node masquerades a pod's request to another node as it does one to the internet.</summary>
-    private static TrafficTest[] OutOf(TrafficTargets targets, string worker)
+    private void PlanOutbound(TrafficTargets targets, List<string> workers)
     {
-        if (targets.PodOn(worker) is not { } pod || targets.NextTo(worker).FirstOrDefault() is not { } other)
-            return [];
-
-        return [new(worker, worker, UsageKinds.Outbound, targets.AddressOf(other), pod)];
+        foreach (var worker in workers)
+        {
+            var path = new TrafficPath(worker, worker, UsageKinds.Outbound, TrafficPath.NotTested);
+            if (targets.PodOn(worker) is not { } pod)
+                _untested.Add(path.Skipped("A worker runs no pod of the probe, CoreDNS or ingress."));
+            else if (targets.NextTo(worker).FirstOrDefault() is not { } other)
+                _untested.Add(path.Skipped("No second node is Ready to receive the request."));
+            else
+                Tests.Add(new(worker, worker, UsageKinds.Outbound, targets.AddressOf(other), pod));
+        }
     }
 
     /// <summary>Older settings do not open these ports to other nodes.</summary>

@@ -1,6 +1,7 @@
 using k8s.Models;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Specs;
+using Masterplan.Activities.Workloads;
 
 namespace Masterplan.Activities.Health.Usage;
 
@@ -9,6 +10,7 @@ internal static class FullWorkers
 {
     private const decimal MostCores = 1;
     private const decimal MostBytes = 1 << 30;
+    private const string Cordoned = "were unschedulable";
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
@@ -22,13 +24,20 @@ internal static class FullWorkers
     {
         var patience = spec.AddOns.Autoscaler.Length > 0 ? ScalingTime : Patience;
         var path = UsageProbe.PathTo("", UsageKinds.Capacity);
-        var failures =
-            from pod in pending
-            where now - pod.CreationTimestamp() > patience && IsSmall(pod) && !IsMeantToWait(pod)
-            let shortage = ShortageOf(pod)
-            where shortage is not null
-            select path.Failed($"No worker has room for the pod '{pod.Namespace()}/{pod.Name()}': {shortage}.");
-        return failures.FirstOrDefault(path);
+        var waiting = pending.Where(pod => now - pod.CreationTimestamp() > patience);
+        foreach (var pod in waiting.Where(pod => IsSmall(pod) && !IsMeantToWait(pod)))
+        {
+            var reasons = ReasonsOf(pod);
+            if (Shortages.FirstOrDefault(reasons.Contains) is not { } shortage)
+                continue;
+
+            var name = $"{pod.Namespace()}/{pod.Name()}";
+            return reasons.Contains(Cordoned, StringComparison.Ordinal)
+                ? path.Skipped($"The pod '{name}' finds no room, but a cordoned node may have some.")
+                : path.Failed($"No worker has room for the pod '{name}': {shortage}.");
+        }
+
+        return path;
     }
 
     /// <summary>Jobs queue, pods of negative priority only reserve room, and a nominated pod gets room soon.</summary>
@@ -40,21 +49,11 @@ internal static class FullWorkers
     /// <summary>A larger pod may fit on no empty worker either, which is its own mistake.</summary>
     private static bool IsSmall(V1Pod pod)
     {
-        var requests = pod.Spec.Containers.Concat(pod.Spec.InitContainers ?? [])
-            .Select(container => container.Resources)
-            .Append(pod.Spec.Resources)
-            .SelectMany(resources => resources?.Requests?.ToList() ?? [])
-            .ToLookup(request => request.Key, request => request.Value.ToDecimal());
-        return requests["cpu"].Sum() <= MostCores && requests["memory"].Sum() <= MostBytes;
+        var requests = new PlacedPod(WorkloadId.Of(pod), pod).Requests;
+        return requests.GetValueOrDefault("cpu") <= MostCores
+            && requests.GetValueOrDefault("memory") <= MostBytes;
     }
 
-    /// <summary>A cordoned node may have the room, as during a drain.</summary>
-    private static string? ShortageOf(V1Pod pod)
-    {
-        var reasons = pod.Status?.Conditions?.FirstOrDefault(one => one.Reason == "Unschedulable")?.Message;
-        if (reasons is null || reasons.Contains("unschedulable", StringComparison.Ordinal))
-            return null;
-
-        return Shortages.FirstOrDefault(shortage => reasons.Contains(shortage, StringComparison.Ordinal));
-    }
+    private static string ReasonsOf(V1Pod pod) =>
+        pod.Status?.Conditions?.FirstOrDefault(one => one.Reason == "Unschedulable")?.Message ?? "";
 }

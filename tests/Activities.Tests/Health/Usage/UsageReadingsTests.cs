@@ -81,7 +81,8 @@ public sealed class UsageReadingsTests
     [InlineData("ReplicaSet", "500m", -1, "2 Insufficient cpu", 2, "works")]
     [InlineData("Job", "500m", 0, "2 Insufficient cpu", 2, "works")]
     [InlineData("ReplicaSet", "500m", 0, "2 Insufficient nvidia.com/gpu", 2, "works")]
-    [InlineData("ReplicaSet", "500m", 0, "1 Insufficient cpu, 1 node(s) were unschedulable", 2, "works")]
+    [InlineData("ReplicaSet", "500m", 0, "1 Insufficient cpu, 1 node(s) were unschedulable", 2, "not tested")]
+    [InlineData("ReplicaSet", "500m", 0, "2 node(s) were unschedulable", 2, "works")]
     [InlineData("ReplicaSet", "500m", 0, "2 Insufficient cpu", 14, "works", "example.org:8443")]
     [InlineData("ReplicaSet", "500m", 0, "2 Insufficient cpu", 16, "fails", "example.org:8443")]
     public void Workers_are_full_if_an_ordinary_pod_finds_no_room(
@@ -90,7 +91,7 @@ public sealed class UsageReadingsTests
         var pod = PodOf($$"""
             metadata:
               creationTimestamp: "1970-01-01T00:00:00Z"
-              ownerReferences: [{kind: {{owner}}, controller: true}]
+              ownerReferences: [{kind: {{owner}}, name: web, controller: true}]
             spec: {priority: {{priority}}, containers: [{resources: {requests: {cpu: "{{cores}}"} } }]}
             status: {conditions: [{reason: Unschedulable, message: "0/2 nodes are available: {{reasons}}."}]}
             """);
