@@ -141,7 +141,15 @@ public sealed class EtcdCtl(INode node, EtcdCluster cluster, IReadOnlyList<KeyVa
     }
 
     private EtcdException Failure(string[] arguments, CommandResult result) => new($"'etcdctl {string.Join(' ', arguments.Take(2))}' "
-        + $"against {cluster.Id}-etcd, asked on '{node.Name}', failed: {result.Error.Trim()}", isTransient: true);
+        + $"against {cluster.Id}-etcd, asked on '{node.Name}', failed: {ErrorsOf(result)}", isTransient: true);
+
+    /// <summary>etcdctl logs in JSON, one line for each attempt. Only the errors of these lines say something.</summary>
+    private static string ErrorsOf(CommandResult result)
+    {
+        var lines = result.Error.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        var errors = lines.Select(line => Parse(line) is JsonObject entry ? entry["error"]?.ToString() : line);
+        return string.Join("; ", errors.OfType<string>().Distinct());
+    }
 
     private Task<CommandResult> RunAsync(string[] arguments, CancellationToken cancellationToken, string? input = null,
         TimeSpan? limit = null) => node.RunAsync(

@@ -78,6 +78,22 @@ public sealed class EtcdCtlTests
         fault.Message.ShouldBe("'etcdctl put /k' against infra-etcd, asked on 'demo-master-1', failed: context deadline exceeded");
     }
 
+    [Fact]
+    public async Task A_failure_quotes_the_errors_of_etcdctl_without_its_log_lines()
+    {
+        const string Log = """
+            {"level":"info","msg":"created temporary db file"}
+            {"level":"warn","msg":"retrying of unary invoker failed","attempt":0,"error":"connection refused"}
+            {"level":"warn","msg":"retrying of unary invoker failed","attempt":1,"error":"connection refused"}
+            Error: context deadline exceeded
+            """;
+        var node = new ScriptedNode().Answers("put", "", exitCode: 1, error: Log);
+        var writing = new EtcdCtl(node, EtcdCluster.Infra, Masters).PutAsync("/k", "v", TestContext.Current.CancellationToken);
+
+        (await Should.ThrowAsync<EtcdException>(writing)).Message
+            .ShouldEndWith("failed: connection refused; Error: context deadline exceeded");
+    }
+
     [Theory]
     [InlineData("""{"header":{"revision":7},"succeeded":true,"responses":[{"Response":{}}]}""", true)]
     [InlineData("""{"header":{"revision":7},"responses":[]}""", false)]
