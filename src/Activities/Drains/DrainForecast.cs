@@ -50,13 +50,16 @@ internal sealed class DrainForecast(ClusterPlan plan, IReadOnlyCollection<string
         ClusterPlan plan,
         PresentCluster present,
         IReadOnlyList<Workload> workloads,
-        IReadOnlyList<PlannedNode> spares)
+        IReadOnlyList<PlannedNode> spares,
+        IReadOnlyList<string> cutOff)
     {
-        var during = new ClusterMoment(plan) { New = spares };
-        var leaving = during with { Cordons = spares.ToDictionary(spare => spare.Name, _ => true) };
-        var drains = plan.AllNodes.Select(node => new PlannedDrain(node.Name, during))
-            .Concat(spares.Select(spare => new PlannedDrain(spare.Name, leaving)));
+        var leaving = spares.Select(spare => spare.Name).ToList();
+        var drains = plan.AllNodes.Select(node => DrainOf(node.Name, cutOff.Except([node.Name])))
+            .Concat(leaving.Select(spare => DrainOf(spare, leaving.Union(cutOff))));
         return Of(present, workloads, [.. drains], new(plan), plan.Spec.Maintenance.MaxUnavailable);
+
+        PlannedDrain DrainOf(string node, IEnumerable<string> cordoned) =>
+            new(node, new(plan) { New = spares, Cordons = cordoned.ToDictionary(name => name, _ => true) });
     }
 
     public static bool IsInBackground(WorkloadId id) =>

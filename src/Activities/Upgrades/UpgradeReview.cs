@@ -48,7 +48,12 @@ public sealed class UpgradeReview
 
     private IClouds? Clouds => _services.GetService<IClouds>();
 
-    public async Task<UpgradeReport> ReadAsync(ClusterPlan plan, string target, CancellationToken cancellationToken)
+    public Task<UpgradeReport> ReadAsync(ClusterPlan plan, string target, CancellationToken cancellationToken) =>
+        ReadAsync(plan, target, cutOff: [], cancellationToken);
+
+    /// <summary>The forecast sends no pod to the workers that are cut off.</summary>
+    internal async Task<UpgradeReport> ReadAsync(
+        ClusterPlan plan, string target, IReadOnlyList<string> cutOff, CancellationToken cancellationToken)
     {
         var scope = new ClusterScope(_services, "", plan, cancellationToken);
         var cluster = await scope.Registry.FindAsync(plan.Name, cancellationToken);
@@ -68,7 +73,7 @@ public sealed class UpgradeReview
         var solved = new HashSet<string>(StringComparer.Ordinal);
         await TryAsync("The pods", report, async () =>
         {
-            solved = await ForecastAsync(plan, snapshot.Held, api, report, cancellationToken);
+            solved = await ForecastAsync(plan, snapshot.Held, cutOff, api, report, cancellationToken);
             await PodsAsync(plan, api, report, cancellationToken);
         });
 
@@ -107,6 +112,7 @@ public sealed class UpgradeReview
     private async Task<HashSet<string>> ForecastAsync(
         ClusterPlan plan,
         IReadOnlyList<LedgerEntry> held,
+        IReadOnlyList<string> cutOff,
         KubernetesApi api,
         UpgradeReport report,
         CancellationToken cancellationToken)
@@ -123,7 +129,7 @@ public sealed class UpgradeReview
         if (workloads.Count == 0)
             return [];
 
-        report.Workloads.AddRange(DrainForecast.OfUpgrade(plan, present, workloads, spares.Workers));
+        report.Workloads.AddRange(DrainForecast.OfUpgrade(plan, present, workloads, spares.Workers, cutOff));
         report.Losses.AddRange(report.Workloads.Select(workload => workload.Loss).OfType<string>());
         report.Obstacles.AddRange(DrainForecast.WebhookObstacles(report.Workloads));
 

@@ -43,6 +43,12 @@ public sealed class DrainForecastTests
         Forecast(spec: spec, workers: workers).ShouldBe(expected);
 
     [Theory]
+    [InlineData(2, $"{Single}no other node can take its pod.")]
+    [InlineData(3, Extra)]
+    public void A_worker_that_is_cut_off_takes_no_pod(int workers, string expected) =>
+        Forecast(workers: workers, cutOff: ["demo-worker-2"]).ShouldBe(expected);
+
+    [Theory]
     [InlineData("1", "minAvailable: 1", Extra)]
     [InlineData("1", "minAvailable: '50%'", Extra)]
     [InlineData("1", "maxUnavailable: 1", Extra)]
@@ -126,7 +132,7 @@ public sealed class DrainForecastTests
         };
 
         var spares = SparePlan.Of(plan, names, [], 9).Workers;
-        var forecast = DrainForecast.OfUpgrade(plan, present, Workload.Of(pods, [], [budget], [], []), spares).ShouldHaveSingleItem();
+        var forecast = DrainForecast.OfUpgrade(plan, present, Workload.Of(pods, [], [budget], [], []), spares, cutOff: []).ShouldHaveSingleItem();
 
         forecast.Outcome.ShouldBe(outcome);
         forecast.ToString().Contains("no node can attach more volumes").ShouldBe(outcome == "blocks");
@@ -135,7 +141,8 @@ public sealed class DrainForecastTests
     private static ClusterPlan Plan(string spec) => new(ResolvedSpec.OfNewCluster(spec, "demo").Spec);
 
     private static string Forecast(
-        string spec = "{}", int workers = 2, string deployment = "{}", string pod = "{}", string hosts = "1", string budget = "", string owner = "ReplicaSet")
+        string spec = "{}", int workers = 2, string deployment = "{}", string pod = "{}", string hosts = "1", string budget = "", string owner = "ReplicaSet",
+        string[]? cutOff = null)
     {
         var plan = Plan(spec);
         var names = plan.Workers.Take(workers).Select(worker => worker.Name).ToList();
@@ -146,7 +153,7 @@ public sealed class DrainForecastTests
         JsonObject[] budgets = budget.Length == 0 ? [] : [Parse($"{{metadata: {{name: web, namespace: shop}}, spec: {{{budget}, selector: {{}}}}, status: {status}}}")];
         var workloads = Workload.Of(pods, [described], budgets, [], [Claim("disk", "ReadWriteOnce"), Claim("share", "ReadWriteMany")]);
         var spares = SparePlan.Of(plan, names, [], 9).Workers;
-        var forecast = DrainForecast.OfUpgrade(plan, new([.. names.Select(Node)], pods), workloads, spares);
+        var forecast = DrainForecast.OfUpgrade(plan, new([.. names.Select(Node)], pods), workloads, spares, cutOff ?? []);
         return forecast.ShouldHaveSingleItem().ToString().Split("'shop/web' ")[1];
     }
 

@@ -19,11 +19,13 @@ internal sealed class UpgradeCheck(IServiceProvider services, ClusterRegistry re
         await scope.Get<ClusterRuns>().CheckInputAsync(Operation.Of<UpgradeOperation>(), scope);
         var plan = await registry.PlanAsync(cluster, cancellationToken);
 
+        var cutOff = await scope.Get<IGate>().FindCutOffAsync(new(services, "", plan, cancellationToken));
+
         // Resolved on use, because a host that only reads has no connections to nodes.
-        var report = await services.GetRequiredService<UpgradeReview>().ReadAsync(plan, version, cancellationToken);
+        var review = services.GetRequiredService<UpgradeReview>();
+        var report = await review.ReadAsync(plan, version, [.. cutOff.Keys], cancellationToken);
         await services.GetRequiredService<SettingsReview>().AddToAsync(report, plan, version, cancellationToken);
 
-        var cutOff = await scope.Get<IGate>().FindCutOffAsync(new(services, "", plan, cancellationToken));
         var faults = report.VersionFaults.Select(fault => fault.ToString());
         List<string> findings = [.. faults, .. report.Obstacles, .. report.Warnings, .. cutOff.Values];
         if (await disruptionLock.FindAsync(cluster, cancellationToken) is { } holding)
