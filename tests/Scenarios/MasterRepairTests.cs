@@ -18,8 +18,10 @@ public sealed class MasterRepairTests
         await drill.Portal.DeleteAsync(Master);
         await drill.UntilAsync(Master, "Unknown");
 
-        (await drill.CheckTwiceAsync()).ShouldSucceed();
+        var repair = await drill.CheckTwiceAsync();
 
+        repair.ShouldSucceed();
+        repair.Summary.Json.GetProperty("changes").GetInt32().ShouldBePositive();
         (await stage.StatusAsync())["health"].ShouldBe("healthy");
         await drill.Portal.DeleteAsync(Master);
         await drill.UntilAsync(Master, "Unknown");

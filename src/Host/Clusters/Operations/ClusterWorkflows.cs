@@ -1,7 +1,6 @@
 using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
 using Masterplan.Runtime.Authoring.State;
-using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Operations;
 
@@ -65,13 +64,6 @@ internal static class ClusterWorkflows
     public static bool IsPart(WorkflowInstance run, IEnumerable<WorkflowInstance> among) =>
         MayBePart(run)
         && among.Any(root => root.Id == run.RootInstanceId && root.Does(Duties.ApplySpec));
-
-    /// <summary>The ids of a run and of its parts, oldest first.</summary>
-    public static IEnumerable<string> WithParts(RunTree tree) =>
-        from run in tree.Instances
-        where run.Id == tree.Instances[0].Id || IsPart(run, [tree.Instances[0]])
-        orderby run.CreatedAt
-        select run.Id;
 
     public static bool MayBePart(WorkflowInstance run) =>
         run is { ParentInstanceId: not null, CorrelationId: not null }

@@ -13,7 +13,7 @@ internal sealed class RunDetails(IWorkflowInstances instances, IRunHistory histo
     public async Task<RunDetail> OfAsync(RunTree tree, CancellationToken token)
     {
         var changes = new List<string>();
-        foreach (var run in ClusterWorkflows.WithParts(tree))
+        foreach (var run in WithParts(tree))
             changes.AddRange(await log.ListAsync(run, token));
 
         var operations = new List<StartedOperation>();
@@ -25,6 +25,22 @@ internal sealed class RunDetails(IWorkflowInstances instances, IRunHistory histo
         }
 
         return RunDetail.Of(tree, changes) with { Operations = operations, Queued = await QueuedAsync(tree, token) };
+    }
+
+    /// <summary>
+    /// The ids of a run and of its parts, oldest first.
+    /// The parts of an apply are its operations, and those of a schedule are its runs for each cluster.
+    /// </summary>
+    private static IEnumerable<string> WithParts(RunTree tree)
+    {
+        var root = tree.Instances[0];
+        var servesAll = root.CorrelationId is null && RunLine.ServesAll(root.DefinitionId);
+        return
+            from run in tree.Instances
+            let isOfCluster = run.CorrelationId is not null && ClusterWorkflows.Ids.Contains(run.DefinitionId)
+            where run.Id == root.Id || ClusterWorkflows.IsPart(run, [root]) || (servesAll && isOfCluster)
+            orderby run.CreatedAt
+            select run.Id;
     }
 
     private async Task<List<string>> QueuedAsync(RunTree tree, CancellationToken token)
