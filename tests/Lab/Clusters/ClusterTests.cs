@@ -149,7 +149,7 @@ public sealed class ClusterTests(BuiltCluster lab, ITestOutputHelper output)
     /// <summary>The ports of an address that a node can connect to.</summary>
     private async Task<IReadOnlyList<int>> OpenFromNodeAsync(string node, string address, int[] ports)
     {
-        const string script = "for port in \"$@\"; do (timeout 1.5 bash -c \": < /dev/tcp/$0/$port\" 2>/dev/null && echo $port) & done; wait";
+        const string script = "for port in \"$@\"; do (timeout 1.5 socat -u /dev/null TCP4:$0:$port 2>/dev/null && echo $port) & done; wait";
         var open = await lab.Node(node).RunAsync(["bash", "-c", script, address, .. ports.Select(port => $"{port}")]);
         return [.. open.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(int.Parse).Order()];
     }
