@@ -24,6 +24,8 @@ internal static class StatusCommand
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.IfThere, cancellationToken);
         var status = await host.GetAsync<ClusterStatus>($"api/clusters/{Uri.EscapeDataString(name)}?fresh=true", cancellationToken);
         parsed.Print([status], () => ClusterStatusText.Write(status));
+        if (IsSilentRehearsal(status.Cloud, status.Health))
+            await NoteStoppedRehearsalAsync(parsed, cancellationToken);
         return status.HasUnreadableSecret ? throw new SecretException(status.Problem!) : ExitCodes.Success;
     }
 
@@ -43,7 +45,22 @@ internal static class StatusCommand
             Write(clusters);
         if (!isJson || clusters.Count == 0)
             WorkflowsCommand.WriteUpdates(isJson ? Console.Error : Console.Out, updates);
+        if (clusters.Any(cluster => IsSilentRehearsal(cluster.Cloud, cluster.Health)))
+            await NoteStoppedRehearsalAsync(parsed, cancellationToken);
         return ExitCodes.Success;
+    }
+
+    private static bool IsSilentRehearsal(string? cloud, string? health) =>
+        cloud == CloudChoice.Rehearsal && health == HealthVerdict.Unreachable;
+
+    /// <summary>A rehearsal ends with its machine, and a command that only reads does not start it.</summary>
+    private static async Task NoteStoppedRehearsalAsync(ParseResult parsed, CancellationToken cancellationToken)
+    {
+        if (parsed.GetValue(CommonOptions.Server) is not null)
+            return;
+
+        if (await CloudConnector.FindAsync(parsed.Folder(), cancellationToken) is null)
+            Console.Error.WriteLine("masterplan: The rehearsal is stopped. `masterplan rehearsal start` starts its machines again.");
     }
 
     private static void Write(IReadOnlyList<ClusterLine> clusters)
