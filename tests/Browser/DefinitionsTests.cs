@@ -18,8 +18,8 @@ public sealed class DefinitionsTests(Chromium chromium) : BrowserTests
         var list = new StudioList(window);
         await list.OpenAsync(Address);
         var all = (await Definitions.ListAsync(VersionOptions.Latest, Token)).Count;
-        // The staged upgrade is no operation, but people start it.
-        var operations = Operation.All.Count + 1;
+        // The staged upgrade and the self-test are no operations, but people start them.
+        var operations = Operation.All.Count + 2;
         await list.PlaceIsAsync($"1-10 of {operations}");
         await list.NextAsync();
         await list.PlaceIsAsync($"11-20 of {operations}");
@@ -69,7 +69,8 @@ public sealed class DefinitionsTests(Chromium chromium) : BrowserTests
         await list.Row("brought").ClickAsync();
         await window.Page.WaitForSelectorAsync(".x6-node .activity-label");
         await window.Page.Locator(".mud-tab:has-text('Version history')").DispatchEventAsync("click");
-        var versions = window.Page.Locator(".mud-table tbody tr");
+        // The table of properties stays until the tab is drawn. Only the rows of versions begin with a digit.
+        var versions = window.Page.Locator(".mud-table tbody tr", new() { HasTextRegex = new(@"^\s*\d") });
         await versions.Nth(1).WaitForAsync();
         (await versions.AllInnerTextsAsync()).Select(text => text.Trim()[..1]).ShouldBe(["2", "1"]);
         await window.ShootAsync("definitions-versions");
