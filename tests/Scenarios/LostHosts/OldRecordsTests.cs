@@ -109,6 +109,25 @@ public sealed class OldRecordsTests : IAsyncDisposable
 
     [Fact]
     [Trait("Length", "long")]
+    public async Task A_fetch_cancels_an_outdated_run_after_the_other_copy_has_torn_the_cluster_down()
+    {
+        await _stage.BootstrapAsync();
+        await _stage.DeployAsync("web", 1, budget: "maxUnavailable: 0");
+        var run = (await _stage.RunAsync("worker-replace", "demo", "demo-worker-1")).ShouldExitWith(3).Run;
+        var newer = await ForgetAfterwardsAsync($"runs cancel {run}", NewKey);
+        (await _stage.RunAsync("runs", "retry", run)).ShouldExitWith(3).Output.ShouldContain(Fetch);
+        var outdated = Copy();
+        Restore(newer);
+        await _stage.SucceedAsync("teardown demo");
+        Restore(outdated);
+
+        (await _stage.SucceedAsync(Fetch)).Summary["cancelled"].ShouldContain(run);
+
+        await _stage.SucceedAsync("teardown demo");
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
     public async Task The_bucket_shows_the_generation_if_somebody_has_deleted_the_marks()
     {
         await BuildWithBucketAsync();

@@ -59,6 +59,9 @@ internal sealed class RecordsFetch(OperationScope scope)
         }
 
         await FromClusterAsync(isAsked: url is "" or OnlyCluster);
+        if (!_isUpdated)
+            await CancelOvertakenRunsAsync();
+
         return new(backup, isNew)
         {
             IsUpdated = _isUpdated && !isNew,
@@ -182,20 +185,40 @@ internal sealed class RecordsFetch(OperationScope scope)
         if (_isUpdated)
             return;
 
-        var (active, runtime) = (scope.Get<ActiveRuns>(), scope.Get<IWorkflowRuntime>());
-        var runs = await active.ListAsync(scope.Cluster, _token);
-        _cancelled.AddRange(runs.Where(run => !ClusterWorkflows.IsPart(run, runs)).Select(run => run.Id));
-        if (await active.FindSoakingAsync(scope.Cluster, _token) is { } soaking)
-            _cancelled.Add(soaking);
-
-        foreach (var run in _cancelled)
-        {
-            await runtime.AbandonAsync(run, _token);
-            if (scope.Get<HostSetup>().Role != HostRole.Answers)
-                await runtime.WaitAsync(run, _token);
-            _notes.Add($"Run {run} began with the older records, and is cancelled.");
-        }
+        foreach (var run in await RootRunsAsync())
+            await CancelAsync(run);
+        if (await scope.Get<ActiveRuns>().FindSoakingAsync(scope.Cluster, _token) is { } soaking)
+            await CancelAsync(soaking);
 
         scope.Get<Generations>().Forget(scope.Cluster);
+    }
+
+    /// <summary>If the other copy has torn the cluster down, no mark shows any more that it was ahead.</summary>
+    private async Task CancelOvertakenRunsAsync()
+    {
+        var instances = scope.Get<IWorkflowInstances>();
+        foreach (var run in await RootRunsAsync())
+        {
+            var incidents = await instances.IncidentsAsync(run, cancellationToken: _token);
+            if (incidents.Any(incident => incident.ExceptionType == typeof(OldRecordsException).FullName))
+                await CancelAsync(run);
+        }
+    }
+
+    private async Task<List<string>> RootRunsAsync()
+    {
+        var runs = await scope.Get<ActiveRuns>().ListAsync(scope.Cluster, _token);
+        return [.. runs.Where(run => !ClusterWorkflows.IsPart(run, runs)).Select(run => run.Id)];
+    }
+
+    private async Task CancelAsync(string run)
+    {
+        var runtime = scope.Get<IWorkflowRuntime>();
+        await runtime.AbandonAsync(run, _token);
+        if (scope.Get<HostSetup>().Role != HostRole.Answers)
+            await runtime.WaitAsync(run, _token);
+
+        _cancelled.Add(run);
+        _notes.Add($"Run {run} began with the older records, and is cancelled.");
     }
 }
