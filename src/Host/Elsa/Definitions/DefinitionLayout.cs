@@ -5,7 +5,9 @@ namespace Masterplan.Host.Elsa.Definitions;
 /// <summary>Removes all that Studio changes when a step is moved, and nothing else, so that no edit passes as a move.</summary>
 internal static class DefinitionLayout
 {
-    private static readonly string[] Bookkeeping = ["id", "version", "createdAt", "isLatest", "isPublished", "isSystem", "toolVersion"];
+    private static readonly string[] Bookkeeping =
+        ["id", "version", "createdAt", "isLatest", "isPublished", "isReadonly", "isSystem", "toolVersion"];
+
     private static readonly string[] Declarations = ["variables", "inputs", "outputs"];
 
     public static JsonObject RemoveFrom(JsonObject model)

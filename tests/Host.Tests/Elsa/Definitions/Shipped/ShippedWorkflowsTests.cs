@@ -43,6 +43,19 @@ public sealed class ShippedWorkflowsTests(SharedServer shared) : IClassFixture<S
         (await HistoryAsync())[^1].ShouldBe(isEdit ? "second" : "second (published) (latest)");
     }
 
+    [Fact]
+    public async Task A_draft_is_no_edit_because_Studio_has_dropped_the_mark_of_a_read_only_workflow()
+    {
+        var shipped = Document("first");
+        shipped["isReadonly"] = true;
+        await Host("1.0", shipped).ProvideAsync(Token);
+        await Definitions.SaveAsync(Document("first"), Token);
+
+        await StartAsync("2.0", "second");
+
+        (await HistoryAsync())[^1].ShouldBe("second (published) (latest)");
+    }
+
     [Theory]
     [InlineData("published", "first", "mine (published) (latest)", "second")]
     [InlineData("draft", "first (published)", "mine (latest)", "second")]
