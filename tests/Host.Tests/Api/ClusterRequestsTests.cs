@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using Masterplan.Activities.Records;
 using Masterplan.Host.Access;
 using Masterplan.Host.Clusters.Claims;
+using Masterplan.Host.Tests.Clusters.Webhooks;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Execution;
@@ -45,14 +46,16 @@ public sealed class ClusterRequestsTests : IAsyncLifetime
         part.StatusCode.ShouldBe(HttpStatusCode.BadRequest);
         (await part.Content.ReadAsStringAsync(Token)).ShouldContain("worker-remove");
 
-        const string Guarded = """{"cluster":"demo","spec":{"masters":{"count":1},"workers":{"count":0},"backup":{"bucket":"other","endpoint":"https://s3.example.org"},"artifacts":{"mirror":"https://mirror.example.org"},"access":{"operatorCidrs":["203.0.113.7/32"]}}}""";
-        using var refused = await server.SendAsync(HttpMethod.Post, "/workflows/cluster-bootstrap", Guarded, await server.TokenAsync(AccessRole.Operator));
+        await using var own = await Receiver.StartAsync();
+        var address = new Uri(own.Url).GetLeftPart(UriPartial.Authority);
+        var guarded = $$$$"""{"cluster":"demo","spec":{"masters":{"count":1},"workers":{"count":0},"backup":{"bucket":"other","endpoint":"{{{{address}}}}"},"artifacts":{"mirror":"{{{{address}}}}"},"access":{"operatorCidrs":["203.0.113.7/32"]}}}""";
+        using var refused = await server.SendAsync(HttpMethod.Post, "/workflows/cluster-bootstrap", guarded, await server.TokenAsync(AccessRole.Operator));
         refused.StatusCode.ShouldBe(HttpStatusCode.BadRequest);
         var text = await refused.Content.ReadAsStringAsync(Token);
         text.ShouldContain("spec.access");
         text.ShouldContain("spec.artifacts");
         text.ShouldContain("spec.backup.endpoint");
-        (await server.SendAsync(HttpMethod.Post, "/workflows/cluster-bootstrap", Guarded, await server.TokenAsync(AccessRole.Admin))).StatusCode.ShouldBe(HttpStatusCode.Accepted);
+        (await server.SendAsync(HttpMethod.Post, "/workflows/cluster-bootstrap", guarded, await server.TokenAsync(AccessRole.Admin))).StatusCode.ShouldBe(HttpStatusCode.Accepted);
     }
 
     [Theory]

@@ -156,7 +156,12 @@ public sealed class ComposeTests : IAsyncDisposable
                 .Replace("rabbitmq:5672", $"127.0.0.1:{rabbit}", StringComparison.Ordinal)
                 .Replace("/run/secrets", Secrets, StringComparison.Ordinal);
         if (name != "rehearsal")
+        {
             start.Environment["EXOSCALE_API_KEY"] = "EXOtest";
+            // Without an endpoint, a call of the cloud would reach the real Exoscale.
+            start.Environment["EXOSCALE_API_ENDPOINT"] = $"http://127.0.0.1:{ServerProcess.FreePort()}/v2";
+        }
+
         // The image's own, and the volumes.
         start.Environment["MASTERPLAN_DATA"] = Path.Combine(folder, "data");
         start.Environment["MASTERPLAN_KEYS"] = Path.Combine(folder, "keys");

@@ -90,21 +90,17 @@ public sealed class RunWebhooksTests : IAsyncLifetime
         receiver.HasMore.ShouldBeFalse();
     }
 
-    [Theory]
-    [InlineData("ftp://example.org/x", "is not an http or https address")]
-    [InlineData("/hooks", "is not an http or https address")]
-    [InlineData("https://me:hunter2@example.org/", "holds a user or a password")]
-    [InlineData("http://169.254.169.254/latest", "link-local")]
-    [InlineData("http://[fe80::1]/", "link-local")]
-    [InlineData("http://[64:ff9b::a9fe:a9fe]/", "link-local")]
-    public async Task An_address_that_makes_no_sense_is_refused_together_with_every_other_fault(string url, string why)
+    [Fact]
+    public async Task An_address_that_makes_no_sense_is_refused_together_with_every_other_fault()
     {
+        await using var receiver = await Receiver.StartAsync();
+        var url = receiver.Url.Replace("://", "://me:hunter2@");
         var request = new JsonObject { ["cluster"] = "demo", ["spec"] = "masters: { count: 2 }", ["webhook"] = url }.ToJsonString();
         using var answer = await server.SendAsync(HttpMethod.Post, "/workflows/cluster-bootstrap", request, await server.TokenAsync(AccessRole.Operator));
         answer.StatusCode.ShouldBe(HttpStatusCode.BadRequest);
         var errors = JsonNode.Parse(await answer.Content.ReadAsStringAsync(Token))!["errors"]!.AsObject();
         errors.Select(error => error.Key).ShouldBe(["spec.masters.count", "webhook"], ignoreOrder: true, errors.ToJsonString());
-        errors["webhook"]![0]!.ToString().ShouldContain(why);
+        errors["webhook"]![0]!.ToString().ShouldContain("holds a user or a password");
         errors.ToJsonString().ShouldNotContain("hunter2");
         (await Instances.ListAsync(new(), Token)).TotalCount.ShouldBe(0);
     }

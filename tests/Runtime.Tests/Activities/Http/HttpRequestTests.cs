@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json.Nodes;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Tests.Triggers;
@@ -153,31 +154,48 @@ public sealed class HttpRequestTests
         runtime.Lines.ShouldBe(["went on"]);
     }
 
+    /// <summary>Which addresses are refused is the subject of <see cref="OutboundConnectionsTests"/>.</summary>
     [Theory]
-    [InlineData("http://169.254.169.254/latest/meta-data")]
-    [InlineData("http://2852039166/latest/meta-data")]
-    [InlineData("http://[::ffff:169.254.169.254]/")]
-    [InlineData("http://[64:ff9b::169.254.169.254]/")]
-    [InlineData("http://[fe80::1]/")]
-    [InlineData("http://[fd00:ec2::254]/")]
-    public async Task Link_local_addresses_are_refused(string url)
+    [InlineData("127.0.0.1")]
+    [InlineData("localhost")]
+    public async Task Refused_address_gets_no_request_and_is_an_incident_at_once(string host)
     {
-        await using var runtime = await TestRuntime.StartAsync();
-        var run = await runtime.RunAsync(Definition("metadata", Sequence(Activity("Elsa.FlowSendHttpRequest", "S", ("url", Literal(url)), ("enableResiliency", Literal(true))))));
-        (await runtime.Instances.IncidentsAsync(run.Id, cancellationToken: TestContext.Current.CancellationToken)).ShouldHaveSingleItem().Message.ShouldContain("link-local address");
+        await using var peer = await WebPeer.StartAsync((_, _) => Task.CompletedTask);
+        await using var runtime = await TestRuntime.StartAsync(options: options => options with { AllowPrivateAddresses = false });
+        var url = peer.Address.Replace("127.0.0.1", host);
+        var send = Activity("Elsa.FlowSendHttpRequest", "S", ("url", Literal(url)), ("enableResiliency", Literal(true)));
+
+        var run = await runtime.RunAsync(Definition("refused", Sequence(send)));
+
+        (await IncidentAsync(runtime, run.Id)).ShouldContain($"'{host}' has a loopback or private address");
+        peer.Requests.ShouldBeEmpty();
     }
 
+    /// <summary>Only a proxy may have a private address, so a proxy answers the first request.</summary>
     [Fact]
-    public async Task Redirect_to_a_link_local_address_is_refused()
+    public async Task Redirect_to_a_refused_address_is_not_followed()
     {
-        await using var peer = await WebPeer.StartAsync((context, _) =>
+        await using var target = await WebPeer.StartAsync((_, _) => Task.CompletedTask);
+        await using var proxy = await WebPeer.StartAsync((context, _) =>
         {
-            context.Response.Redirect("http://169.254.169.254/");
+            context.Response.Redirect(target.Address);
             return Task.CompletedTask;
         });
-        await using var runtime = await TestRuntime.StartAsync();
-        var run = await runtime.RunAsync(Calls(peer, "/", []));
-        (await runtime.Instances.IncidentsAsync(run.Id, cancellationToken: TestContext.Current.CancellationToken)).ShouldHaveSingleItem().Message.ShouldContain("link-local address");
+        await using var runtime = await TestRuntime.StartAsync(
+            options: options => options with { AllowPrivateAddresses = false, Transport = ThroughProxy });
+        var send = Activity("Elsa.FlowSendHttpRequest", "S", ("url", Literal("http://public.invalid/")));
+
+        var run = await runtime.RunAsync(Definition("redirected", Sequence(send)));
+
+        (await IncidentAsync(runtime, run.Id)).ShouldContain("'127.0.0.1' has a loopback or private address");
+        proxy.Requests.ShouldHaveSingleItem();
+        target.Requests.ShouldBeEmpty();
+
+        HttpMessageHandler ThroughProxy(HttpMessageHandler sockets)
+        {
+            ((SocketsHttpHandler)sockets).Proxy = new WebProxy(proxy.Address) { BypassList = [@"127\.0\.0\.1"] };
+            return sockets;
+        }
     }
 
     [Theory]
@@ -214,6 +232,12 @@ public sealed class HttpRequestTests
         await runtime.UntilSuspendedAsync(run);
         var bookmark = (await runtime.Instances.BookmarksAsync(run, TestContext.Current.CancellationToken)).ShouldHaveSingleItem();
         return (bookmark.DueAt!.Value - clock.GetUtcNow()).TotalSeconds;
+    }
+
+    private static async Task<string> IncidentAsync(TestRuntime runtime, string run)
+    {
+        var incidents = await runtime.Instances.IncidentsAsync(run, cancellationToken: TestContext.Current.CancellationToken);
+        return incidents.ShouldHaveSingleItem().Message;
     }
 
     private static async Task<string[]> OutcomesAsync(TestRuntime runtime, string run)

@@ -2,8 +2,22 @@ using Masterplan.Runtime.Activities.Http;
 
 namespace Masterplan.Runtime.Tests.Activities.Http;
 
-public sealed class PrivateAddressesTests
+/// <summary>The tables ask only for the decision, so even a broken guard sends nothing to their addresses.</summary>
+public sealed class OutboundConnectionsTests
 {
+    [Theory]
+    [InlineData("http://169.254.169.254/latest/meta-data")]
+    [InlineData("http://2852039166/latest/meta-data")]
+    [InlineData("http://[::ffff:169.254.169.254]/")]
+    [InlineData("http://[64:ff9b::169.254.169.254]/")]
+    [InlineData("http://[fe80::1]/")]
+    [InlineData("http://[fd00:ec2::254]/")]
+    public void Link_local_addresses_are_refused_even_where_private_ones_are_allowed(string url)
+    {
+        foreach (var connections in new OutboundConnections[] { new(allowsPrivate: false), new(allowsPrivate: true) })
+            Should.Throw<ForbiddenAddressException>(() => connections.Check(new(url))).Message.ShouldContain("link-local address");
+    }
+
     [Theory]
     [InlineData("http://127.0.0.1:5080/")]
     [InlineData("http://[::1]/")]
@@ -29,7 +43,13 @@ public sealed class PrivateAddressesTests
     [Fact]
     public async Task A_name_that_stands_for_this_machine_is_found_out_when_it_is_called()
     {
+        await using var peer = await WebPeer.StartAsync((_, _) => Task.CompletedTask);
         using var http = new HttpClient(new OutboundConnections(allowsPrivate: false).CreateHandler());
-        (await Should.ThrowAsync<HttpRequestException>(() => http.GetAsync(new Uri("http://localhost:9/"), TestContext.Current.CancellationToken))).InnerException.ShouldBeOfType<ForbiddenAddressException>();
+        var url = new Uri(peer.Address.Replace("127.0.0.1", "localhost"));
+
+        var failure = await Should.ThrowAsync<HttpRequestException>(() => http.GetAsync(url, TestContext.Current.CancellationToken));
+
+        failure.InnerException.ShouldBeOfType<ForbiddenAddressException>();
+        peer.Requests.ShouldBeEmpty();
     }
 }
