@@ -63,7 +63,7 @@ internal static class GatewayDefinitions
             var content = await scope.Service<PinnedDownloads>()
                 .ReadAsync(
                     NodeArtifacts.Download(scope.Plan.Spec, url),
-                    sha256,
+                    scope.Plan.Spec.Artifacts.Checksums.GetValueOrDefault(url, sha256),
                     scope.MirrorLogin(),
                     scope.CancellationToken);
             text = Encoding.UTF8.GetString(content);

@@ -16,15 +16,19 @@ public sealed class PinnedDownloads(HttpMessageHandler connection) : IDisposable
 
     public void Dispose() => _http.Dispose();
 
-    internal async Task<byte[]> ReadAsync(string url, string sha256, RegistryLogin? login, CancellationToken cancellationToken)
+    /// <summary>The checksum is a SHA-256 or a SHA-512.</summary>
+    internal async Task<byte[]> ReadAsync(string url, string checksum, RegistryLogin? login, CancellationToken cancellationToken)
     {
-        if (_recent.TryGetValue(sha256, out var known) && known.TryGetTarget(out var content))
+        if (_recent.TryGetValue(checksum, out var known) && known.TryGetTarget(out var content))
             return content;
         content = await DownloadAsync(url, login, cancellationToken);
+        var (kind, found) = checksum.Length == 2 * SHA512.HashSizeInBytes
+            ? ("SHA-512", SHA512.HashData(content))
+            : ("SHA-256", SHA256.HashData(content));
         // The checksum that was found stays out of the message: a plan must not reveal anything about a file of another server.
-        if (!Convert.ToHexString(SHA256.HashData(content)).Equals(sha256, StringComparison.OrdinalIgnoreCase))
-            throw new DownloadException($"'{Shown(url)}' does not have the SHA-256 that the spec names. Nothing of it was applied.", false);
-        _recent[sha256] = new(content);
+        if (!Convert.ToHexString(found).Equals(checksum, StringComparison.OrdinalIgnoreCase))
+            throw new DownloadException($"'{Shown(url)}' does not have the {kind} that the spec names. Nothing of it was applied.", false);
+        _recent[checksum] = new(content);
         return content;
     }
 
