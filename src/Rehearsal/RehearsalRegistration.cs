@@ -85,6 +85,9 @@ public sealed record RehearsalOptions
     /// <summary>Simulated seconds per real second.</summary>
     public double Speed { get; init; } = DefaultSpeed;
 
+    /// <summary>For real nodes, which start and stop in real time: the health checks of elastic IPs ignore the speed.</summary>
+    public bool ChecksHealthInRealTime { get; init; }
+
     public IReadOnlyList<string> Faults { get; init; } = [];
 
     /// <summary>Decides which calls fail, and how long operations take.</summary>

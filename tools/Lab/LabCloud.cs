@@ -1,5 +1,6 @@
 using System.Net.Http.Json;
 using System.Text.Json;
+using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Exoscale;
 using Masterplan.Exoscale.Operations;
@@ -64,7 +65,13 @@ public sealed class LabCloud : IAsyncDisposable
         var machines = await LinuxMachines.OpenAsync(image, software);
         var mirror = await Mirror.StartAsync(software.Downloads);
         var api = await RunningRehearsal.StartAsync(
-            new() { DataFolder = Path.Combine(folder, "cloud"), Speed = Speed, Addresses = new(Switch.Block, Switch.Network) },
+            new()
+            {
+                DataFolder = Path.Combine(folder, "cloud"),
+                Speed = Speed,
+                ChecksHealthInRealTime = software.Real is not null,
+                Addresses = new(Switch.Block, Switch.Network),
+            },
             new Module(machines),
             CancellationToken.None);
         return new(image, software.Real is not null, machines, mirror, api, folder);
@@ -97,11 +104,12 @@ public sealed class LabCloud : IAsyncDisposable
             ApiSecret = api.Description.ApiSecret,
         });
 
-    /// <summary>How many calls that change something the API has had.</summary>
+    /// <summary>How many calls that change something the API has had, apart from those that mark a generation of the records.</summary>
     public async Task<long> MutationsAsync()
     {
         using var http = new HttpClient { BaseAddress = api.Description.BaseAddress };
-        return (await http.GetFromJsonAsync<Mutations>("rehearsal/mutations"))!.Count;
+        var mutations = (await http.GetFromJsonAsync<Mutations>("rehearsal/mutations"))!;
+        return mutations.Count - mutations.ByKind.GetValueOrDefault(ResourceKinds.AntiAffinityGroup);
     }
 
     internal IReadOnlyList<LinuxNode> Nodes => machines.Nodes;

@@ -5,8 +5,10 @@ using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Rehearsal.ElasticIps;
 
-internal sealed class Forwarders(CloudState state, OperationQueue queue, Pace pace, ILogger<Forwarders> log) : IDisposable
+internal sealed class Forwarders(
+    CloudState state, OperationQueue queue, Pace pace, RehearsalOptions options, ILogger<Forwarders> log) : IDisposable
 {
+    private readonly Pace _pace = options.ChecksHealthInRealTime ? new(1, pace.Clock) : pace;
     private readonly Lock _gate = new();
     private readonly Dictionary<Guid, Forwarder> _forwarders = [];
 
@@ -64,7 +66,7 @@ internal sealed class Forwarders(CloudState state, OperationQueue queue, Pace pa
             return forwarder;
         try
         {
-            return _forwarders[spec.Id] = Forwarder.Start(spec, pace, log);
+            return _forwarders[spec.Id] = Forwarder.Start(spec, _pace, log);
         }
         catch (System.Net.Sockets.SocketException e)
         {

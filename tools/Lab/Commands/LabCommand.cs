@@ -20,6 +20,7 @@ internal static class LabCommand
         ./lab artifacts check FOLDER [VERSION]   what the folder lacks
         ./lab artifacts fetch FOLDER [VERSION]   downloads that
                                                  all three also take a SPEC in place of VERSION
+        ./lab artifacts pack FOLDER              fills a new folder from Debian's and conda-forge's packages instead
         ./lab run NAME ARGUMENTS…                masterplan on that cluster's cloud
         ./lab kubectl NAME ARGUMENTS…            kubectl through its elastic IP
         ./lab curl NAME ARGUMENTS…               curl in its network, for the pages that the cluster serves
@@ -35,9 +36,6 @@ internal static class LabCommand
         ./lab down [NAME]                        ends a lab, or all
         ./lab image                              builds the disk that nodes start from, which the first bootstrap does otherwise
         """;
-
-    /// <summary>Also with the add-on that clusters get only by a spec of their own.</summary>
-    private const string Autoscaler = "localhost:8443";
 
     /// <summary>The results of conformance tests outlive their lab here.</summary>
     private const string Results = "/var/log/masterplan-lab/conformance";
@@ -66,10 +64,11 @@ internal static class LabCommand
                 ["up", var name, .. var size] => await UpAsync(name, size, Downloaded),
                 ["artifacts", "list", .. var version] when PlanOf(version) is { } plan =>
                     Print([.. Artifacts.Binaries(plan), .. Artifacts.Images(plan)], 0),
-                ["artifacts", "check", var folder, .. var version] when PlanOf(version) is { } plan
-                    && new Artifacts(folder).Missing(plan) is var missing =>
+                ["artifacts", "check", var folder, .. var version] when PlanOf(version, new(folder)) is { } plan
+                    && new Artifacts(folder).Demanded(plan) is var missing =>
                     Print(missing, missing.Count == 0 ? 0 : 1),
                 ["artifacts", "fetch", var folder, .. var version] => await FetchAsync(new(folder), PlanOf(version)),
+                ["artifacts", "pack", var folder] => await PackAsync(new(folder)),
                 ["list"] => List(),
                 ["run", var name, .. var rest] => RunProgram(name, rest),
                 ["kubectl", var name, .. var rest] => await KubectlAsync(name, rest),
@@ -89,32 +88,40 @@ internal static class LabCommand
         }
     }
 
-    private static ClusterPlan PlanOf(string[] versionOrSpec)
+    private static ClusterPlan PlanOf(string[] versionOrSpec, Artifacts? artifacts = null)
     {
         var text = versionOrSpec is [var version] && KubernetesVersion.TryParse(version, out _)
-            ? $"kubernetes: {{ version: {version} }}"
-            : SpecOf(versionOrSpec);
+            ? SpecAt(version, artifacts)
+            : SpecOf(versionOrSpec, artifacts);
         var name = YamlObjects.Parse(text ?? throw new LabException(Usage)) is [var spec, ..] ? spec["name"]?.ToString() : null;
-        return WithAutoscaler(LabSpec.Read(text, name ?? "lab"));
+        return new(LabSpec.Read(text, name ?? "lab"));
     }
 
-    private static ClusterPlan WithAutoscaler(ClusterSpec spec) => new(spec with { AddOns = spec.AddOns with { Autoscaler = Autoscaler } });
+    private static string SpecAt(string version, Artifacts? artifacts) =>
+        artifacts?.Packed.Spec is null ? $"kubernetes: {{ version: {version} }}" : PackedFolder.SpecAt(version);
+
+    private static async Task<int> PackAsync(Artifacts artifacts)
+    {
+        await artifacts.Packed.FillAsync(Console.Out);
+        Console.Write($"'{artifacts.Folder}' has these parts:\n{artifacts.Packed.Parts}");
+        return 0;
+    }
 
     private static async Task<int> FetchAsync(Artifacts artifacts, ClusterPlan plan)
     {
         using var http = new HttpClient { Timeout = Timeout.InfiniteTimeSpan };
-        await artifacts.FetchAsync(plan, http);
+        await artifacts.FetchAsync(Artifacts.WithAutoscaler(plan), http);
         return 0;
     }
 
     /// <summary>Runs in a process of its own, which is the lab: its API, its mirror, its nodes.</summary>
     private static async Task<int> UpAsync(string name, string[] size, Artifacts? artifacts)
     {
-        if (SpecOf(size) is not { } text)
+        if (SpecOf(size, artifacts) is not { } text)
             return Say(Usage, 2);
         var plan = new ClusterPlan(LabSpec.Read(text, name));
         if (artifacts == Downloaded)
-            await FetchAsync(artifacts, WithAutoscaler(plan.Spec));
+            await FetchAsync(artifacts, plan);
         if (!Switch.IsInside)
         {
             if (artifacts is not null)
@@ -130,7 +137,7 @@ internal static class LabCommand
             signal.Cancel = true;
             end.Cancel();
         });
-        await using (var cloud = await LabCloud.StartAsync(WithAutoscaler(plan.Spec), artifacts))
+        await using (var cloud = await LabCloud.StartAsync(plan, artifacts))
         {
             var description = await LabDescription.OfAsync(plan, cloud, artifacts);
             description.Write();
@@ -149,11 +156,11 @@ internal static class LabCommand
         return 0;
     }
 
-    private static string? SpecOf(string[] size) => size switch
+    private static string? SpecOf(string[] size, Artifacts? artifacts) => size switch
     {
-        [] => "",
+        [] => artifacts?.Packed.Spec ?? "",
         [var file] => ReadSpec(file),
-        [var masters, var workers] => $"masters: {{ count: {masters} }}\nworkers: {{ count: {workers} }}",
+        [var masters, var workers] => $"{artifacts?.Packed.Spec}masters: {{ count: {masters} }}\nworkers: {{ count: {workers} }}",
         _ => null,
     };
 

@@ -28,6 +28,8 @@ internal sealed class Artifacts(string folder)
     /// <summary>The folder with the programs of the conformance tests.</summary>
     public string Conformance => $"{Folder}/conformance";
 
+    public PackedFolder Packed => new(Folder);
+
     /// <summary>What Flatcar brings, and Debian has only older.</summary>
     private static readonly IReadOnlyList<string> OfSystem = [ContainerdUrl(FlatcarContainerd), Crictl, Runc];
 
@@ -40,6 +42,17 @@ internal sealed class Artifacts(string folder)
     /// <summary>What the folder lacks for a cluster.</summary>
     public IReadOnlyList<string> Missing(ClusterPlan plan) =>
         [.. Binaries(plan).Where(url => !File.Exists(PathOf(url))), .. Lacking(Images(plan))];
+
+    /// <summary>The same, but any version of containerd will do.</summary>
+    public IReadOnlyList<string> Demanded(ClusterPlan plan)
+    {
+        var replaced = ChooseContainerd() == FlatcarContainerd ? null : ContainerdUrl(FlatcarContainerd);
+        return [.. Missing(plan).Where(url => url != replaced)];
+    }
+
+    /// <summary>Also with the add-on that a running lab can get by a later spec.</summary>
+    public static ClusterPlan WithAutoscaler(ClusterPlan plan) =>
+        new(plan.Spec with { AddOns = plan.Spec.AddOns with { Autoscaler = "localhost:8443" } });
 
     /// <summary>Those of the images that no archive in the folder contains.</summary>
     public IEnumerable<string> Lacking(IEnumerable<string> images)
@@ -69,18 +82,20 @@ internal sealed class Artifacts(string folder)
     public async Task<NodeSoftware> ProvideAsync(ClusterPlan plan)
     {
         var containerd = ChooseContainerd();
-        var replaced = containerd == FlatcarContainerd ? null : ContainerdUrl(FlatcarContainerd);
-        if (replaced is not null)
-            Console.Error.WriteLine($"Warning: the nodes get containerd {containerd}, but Flatcar has {FlatcarContainerd}.");
-        if (Missing(plan).Where(url => url != replaced).ToList() is { Count: > 0 } missing)
+        if (Demanded(plan) is { Count: > 0 } missing)
             throw new LabException($"'{Folder}' lacks what nodes need:\n{string.Join('\n', missing)}");
+        if (Packed.Parts is { } parts)
+            Console.Write($"The nodes run these parts from '{Folder}':\n{parts}");
+        else if (containerd != FlatcarContainerd)
+            Console.Error.WriteLine($"Warning: the nodes get containerd {containerd}, but Flatcar has {FlatcarContainerd}.");
         var files = new DirectoryInfo(Folder).GetFiles("*", SearchOption.AllDirectories)
             .Where(file => file.DirectoryName != Conformance).OrderBy(file => file.FullName, StringComparer.Ordinal);
         var key = string.Concat(files.Select(
             file => string.Create(CultureInfo.InvariantCulture, $"{file.FullName} {file.Length} {file.LastWriteTimeUtc.Ticks}\n")));
         string[] programs = [PathOf(ContainerdUrl(containerd)), PathOf(Crictl), PathOf(Runc)];
-        var pinned = Images(plan).Where(image => image.Contains('@', StringComparison.Ordinal));
-        return new($"{Folder}/binaries", [], await BaseImage.BuildOnceAsync("Real", key, [$"{Folder}/images", .. programs, .. pinned]));
+        var pinned = Images(WithAutoscaler(plan)).Where(image => image.Contains('@', StringComparison.Ordinal)).ToList();
+        var built = await BaseImage.BuildOnceAsync("Real", key, [Folder, .. programs, .. pinned.Except(Lacking(pinned))]);
+        return new($"{Folder}/binaries", Packed.Parts is null ? [] : StandIns.Binds, built);
     }
 
     private static string ContainerdUrl(string version) =>
@@ -129,7 +144,7 @@ internal sealed class Artifacts(string folder)
             $"docker-archive:{file}:{tagged}");
     }
 
-    private string PathOf(string url) => $"{Folder}/binaries/{url["https://".Length..]}";
+    public string PathOf(string url) => $"{Folder}/binaries/{url["https://".Length..]}";
 
     private string[] Archives() => Directory.Exists($"{Folder}/images") ? Directory.GetFiles($"{Folder}/images", "*.tar") : [];
 

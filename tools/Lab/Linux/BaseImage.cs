@@ -27,20 +27,22 @@ internal sealed class BaseImage
         var recipe = Path.Combine(AppContext.BaseDirectory, name);
         var text = string.Concat(
             Directory.GetFiles(recipe, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal).Select(File.ReadAllText));
-        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(text + key + string.Join('\n', arguments)));
-        var folder = Path.Combine(Cache, Convert.ToHexStringLower(hash)[..16]);
+        var folder = Path.Combine(Cache, Hash(text + key + string.Join('\n', arguments)));
         Directory.CreateDirectory(Cache);
         // Two labs may want it at the same moment: who comes second finds it made.
         await using var turn = await Turn.TakeAsync($"{folder}.lock");
         if (!Directory.Exists(folder))
-            await BuildAsync([Path.Combine(recipe, "build"), $"{folder}.unfinished", .. arguments], folder);
+            await BuildAsync("The nodes' disk could not be built", [$"{recipe}/build", $"{folder}.unfinished", .. arguments], folder);
         return folder;
     }
 
-    private static async Task BuildAsync(IReadOnlyList<string> command, string folder)
+    public static string Hash(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..16];
+
+    /// <summary>Runs a script that fills FOLDER.unfinished, and renames that to the folder once it is finished.</summary>
+    public static async Task BuildAsync(string failure, IReadOnlyList<string> command, string folder, Action<string>? finish = null)
     {
         // A build that outlived its lab has lost its turn, and must not continue in this one's folder. Others may run beside it.
-        var group = $"{Group}-{Path.GetFileName(folder)}";
+        var group = $"{Group}-{Hash(folder)}";
         await Cgroup.EndAsync(group);
         var unfinished = new LabFolder($"{folder}.unfinished");
         await unfinished.DeleteAsync();
@@ -49,7 +51,12 @@ internal sealed class BaseImage
         var (code, _, error) = await Tool.EndAsync(build);
         await Cgroup.EndAsync(group);
         if (code != 0)
-            throw new LabException($"The nodes' disk could not be built: {error.Trim()}");
+        {
+            await unfinished.DeleteAsync();
+            throw new LabException($"{failure}: {error.Trim()}");
+        }
+
+        finish?.Invoke(unfinished.Path);
         Directory.Move(unfinished.Path, folder);
     }
 }

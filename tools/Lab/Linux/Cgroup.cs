@@ -91,10 +91,28 @@ internal static class Cgroup
 
     /// <summary>The memory of a node's processes in bytes, each page shared out among those that map it.</summary>
     public static long Memory(string lab, string node) =>
-        Processes(Path.Combine(Roots[0], lab, node))
+        ProcessesOf(lab, node)
             .Select(pid => Lines($"/proc/{pid}/smaps_rollup").FirstOrDefault(line => line.StartsWith("Pss:", StringComparison.Ordinal)))
             .OfType<string>()
             .Sum(line => long.Parse(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture) * 1024);
+
+    /// <summary>Empty while the node is off. A listing starts again if one of the node's groups goes meanwhile.</summary>
+    public static IReadOnlyList<int> ProcessesOf(string lab, string node)
+    {
+        var top = Path.Combine(Roots[0], lab, node);
+        while (Directory.Exists(top))
+        {
+            try
+            {
+                return [.. Processes(top).Select(int.Parse)];
+            }
+            catch (IOException)
+            {
+            }
+        }
+
+        return [];
+    }
 
     private static IEnumerable<string> Processes(string top) =>
         Directory.GetFiles(top, "cgroup.procs", SearchOption.AllDirectories).SelectMany(Lines);

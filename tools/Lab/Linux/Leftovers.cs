@@ -3,6 +3,8 @@ namespace Masterplan.Lab.Linux;
 /// <summary>Clears away what labs left whose process was killed.</summary>
 internal static class Leftovers
 {
+    private static readonly string[] Programs = ["Masterplan.Lab", "Masterplan.Real"];
+
     public static async Task SweepAsync()
     {
         await using var turn = await Turn.TakeAsync("/run/masterplan-lab.lock");
@@ -27,7 +29,7 @@ internal static class Leftovers
         try
         {
             if (File.ReadAllText($"/proc/{pid}/cmdline") is { Length: > 0 } command)
-                return command.Contains("Masterplan.Lab", StringComparison.Ordinal);
+                return Programs.Any(program => command.Contains(program, StringComparison.Ordinal));
 
             // A lab has no command line during an exec. Zombies and the kernel's threads never have one.
             var status = File.ReadAllLines($"/proc/{pid}/status");

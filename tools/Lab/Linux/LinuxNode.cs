@@ -162,6 +162,9 @@ internal sealed class LinuxNode(LabFolder lab, BaseImage image, NodeSoftware sof
     /// <summary>The memory that the node's processes use, in bytes; what several share is counted once.</summary>
     public long Memory() => Cgroup.Memory(lab.Name, Group);
 
+    /// <summary>The ids of the node's processes, as this machine numbers them.</summary>
+    public IReadOnlyList<int> Processes() => Cgroup.ProcessesOf(lab.Name, Group);
+
     /// <summary>False if only a signal could be sent to the node's systemd.</summary>
     private async Task<bool> PowerOffAsync()
     {

@@ -2,7 +2,6 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using System.Net;
 using System.Security.Cryptography;
-using System.Text;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
@@ -21,34 +20,6 @@ internal sealed class Mirror : IAsyncDisposable
 {
     private const int Port = 8080;
     private const string Closed = "/closed";
-
-    // Debian's etcd is 3.5: two flags that are settled in 3.6 are experimental there.
-    private const string EtcdOfDebian = """
-        #!/bin/bash
-        arguments=()
-        for argument in "$@"; do
-          case $argument in
-            --feature-gates=InitialCorruptCheck=*) arguments+=("--experimental-initial-corrupt-check=${argument##*=}") ;;
-            --watch-progress-notify-interval=*) arguments+=("--experimental-${argument#--}") ;;
-            *) arguments+=("$argument") ;;
-          esac
-        done
-        exec /usr/lib/etcd/etcd "${arguments[@]}"
-
-        """;
-
-    // It hands the node's subnet to the bridge plugin, which answers for it.
-    private const string FlannelPlugin = """
-        #!/bin/sh
-        cat > /dev/null
-        . /run/flannel/subnet.env || exit 1
-        exec /opt/cni/bin/bridge <<END
-        {"cniVersion": "1.0.0", "name": "cbr0", "type": "bridge", "bridge": "cni0", "mtu": $FLANNEL_MTU,
-         "hairpinMode": true, "isGateway": true, "isDefaultGateway": true,
-         "ipam": {"type": "host-local", "subnet": "${FLANNEL_SUBNET%.1/*}.0/${FLANNEL_SUBNET#*/}"}}
-        END
-
-        """;
 
     private readonly WebApplication app;
     private readonly IReadOnlyDictionary<string, string> files;
@@ -88,7 +59,7 @@ internal sealed class Mirror : IAsyncDisposable
         Write(NodeArtifacts.EtcdUrl(spec), Archive(
             [.. NodeArtifacts.EtcdPrograms.Select(program => (
                 $"{NodeArtifacts.EtcdFolder(spec)}/{program}",
-                program == "etcd" ? Encoding.UTF8.GetBytes(EtcdOfDebian) : File.ReadAllBytes($"{image.Etcd}/{program}")))]));
+                File.ReadAllBytes($"{(program == "etcd" ? PackedFolder.Recipe : image.Etcd)}/{program}")))]));
         Write(
             NodeArtifacts.CniPluginsUrl(spec),
             Archive([.. NodeArtifacts.CniPlugins.Select(plugin =>
@@ -96,7 +67,7 @@ internal sealed class Mirror : IAsyncDisposable
         foreach (var version in versions)
             Write(NodeArtifacts.KubeletUrl(version), StandIns.Program("kubelet", version.ToString()));
         Write(NodeArtifacts.FlanneldUrl(spec), StandIns.Program("flanneld", spec.Network.FlannelVersion));
-        Write(NodeArtifacts.FlannelCniPluginUrl(spec), Encoding.UTF8.GetBytes(FlannelPlugin));
+        Write(NodeArtifacts.FlannelCniPluginUrl(spec), File.ReadAllBytes($"{PackedFolder.Recipe}/flannel"));
 
         void Write(string url, byte[] content)
         {

@@ -19,6 +19,9 @@ internal static class StandIns
     /// <summary>Every program that a stand-in plays.</summary>
     public static IReadOnlyList<string> Names => ["kubelet", "flanneld", .. InImages];
 
+    /// <summary>The arguments of systemd-nspawn that let a node run stand-ins.</summary>
+    public static IReadOnlyList<string> Binds => [$"--bind-ro={Published}:{OnNode}", $"--bind-ro={DotNet}:/opt/dotnet"];
+
     /// <summary>Writes the stand-ins for a cluster of a spec, in these versions, into a folder.</summary>
     public static NodeSoftware Provide(string folder, BaseImage image, ClusterSpec spec, params IReadOnlyList<KubernetesVersion> versions)
     {
@@ -31,7 +34,7 @@ internal static class StandIns
         }
 
         Mirror.Fill(downloads, spec, image, versions);
-        return new(downloads, [$"--bind-ro={Published}:{OnNode}", $"--bind-ro={DotNet}:/opt/dotnet", $"--bind-ro={images}:/opt/images"]);
+        return new(downloads, [.. Binds, $"--bind-ro={images}:/opt/images"]);
     }
 
     /// <summary>The file that is installed under the real program's name.</summary>

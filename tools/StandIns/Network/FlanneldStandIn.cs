@@ -85,10 +85,15 @@ internal static class FlanneldStandIn
             """);
         File.Move(path + ".new", path, overwrite: true);
         if (masquerades)
-            await Nft.ApplyAsync(
-                "table ip flannel-masquerade { chain postrouting { type nat hook postrouting priority 100; "
-                    + $"ip saddr {lease.Network} ip daddr != {lease.Network} masquerade; }}; }}",
-                "ip flannel-masquerade");
+            await MasqueradeAsync(lease.Network);
+    }
+
+    /// <summary>With iptables, as flanneld does. The node's nft crashes on the table of a real kube-proxy.</summary>
+    private static async Task MasqueradeAsync(string network)
+    {
+        string[] rule = ["POSTROUTING", "-t", "nat", "-s", network, "!", "-d", network, "-j", "MASQUERADE", "--random-fully"];
+        if (await Tool.TryAsync("iptables", ["--wait", "--check", .. rule]) is not { Code: 0 })
+            await Tool.RunAsync("iptables", ["--wait", "--append", .. rule]);
     }
 
     /// <summary>Keeps the ways to the others' subnets, as leases come and go.</summary>

@@ -4,6 +4,7 @@ namespace Masterplan.Rehearsal.Kubernetes.Api;
 public static class GatewayKinds
 {
     private const string Group = "gateway.networking.k8s.io";
+    private const string AnySchema = "{openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}";
 
     private static readonly string[] Kinds =
     [
@@ -18,15 +19,24 @@ public static class GatewayKinds
             return null;
 
         var scope = kind == "GatewayClass" ? "Cluster" : "Namespaced";
+
+        // Traefik watches the older version of this kind.
+        string[] versions = kind == "ReferenceGrant" ? ["v1", "v1beta1"] : ["v1"];
         return $$"""
             apiVersion: apiextensions.k8s.io/v1
             kind: CustomResourceDefinition
-            metadata: {name: {{plural}}.{{Group}} }
+            metadata:
+              name: {{plural}}.{{Group}}
+              annotations: {api-approved.kubernetes.io: "unapproved, a stand-in"}
             spec:
               group: {{Group}}
               scope: {{scope}}
               names: {kind: {{kind}}, plural: {{plural}}, singular: {{kind.ToLowerInvariant()}} }
-              versions: [{name: v1, served: true, storage: true}]
+              versions: [{{string.Join(", ", versions.Select(Version))}}]
             """;
     }
+
+    private static string Version(string name) => $$"""
+        {name: {{name}}, served: true, storage: {{(name == "v1" ? "true" : "false")}}, subresources: {status: {} }, schema: {{AnySchema}} }
+        """;
 }
