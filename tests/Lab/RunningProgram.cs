@@ -14,6 +14,9 @@ internal sealed class RunningProgram : IDisposable
 
     public RunningProgram(Process process, string[] arguments) => (this.process, this.arguments, errors) = (process, arguments, process.StandardError.ReadToEndAsync());
 
+    /// <summary>Gets each line that is read.</summary>
+    public Action<JsonElement>? OnLine { get; init; }
+
     /// <summary>Reads until a line of its output is the wanted one.</summary>
     /// <exception cref="LabException">It ended before.</exception>
     public async Task<JsonElement> UntilAsync(Func<JsonElement, bool> wanted)
@@ -59,6 +62,7 @@ internal sealed class RunningProgram : IDisposable
             if (await process.StandardOutput.ReadLineAsync(TestContext.Current.CancellationToken) is not { } text)
                 return null;
             lines.Add(JsonSerializer.Deserialize<JsonElement>(text));
+            OnLine?.Invoke(lines[^1]);
             return lines[^1];
         }
         catch (OperationCanceledException)

@@ -1,0 +1,118 @@
+using System.Text.Json;
+using Masterplan.Activities.Tests;
+using Masterplan.Lab.Linux;
+using Masterplan.Lab.Tests;
+using Masterplan.Real.Watching;
+
+namespace Masterplan.Real.Harness;
+
+/// <summary>A cluster of real Kubernetes with a user's page, under the eyes of a witness. The tests of a class share it.</summary>
+public sealed class RealCluster : IAsyncLifetime
+{
+    private const long MostMemory = 6_000_000_000;
+
+    private RealLab? _lab;
+    private Witness? _witness;
+    private Addresses? _addresses;
+    private Task? _building;
+
+    internal RealLab Lab => _lab!;
+
+    internal Witness Witness => _witness!;
+
+    private string Kubeconfig => Path.Combine(Lab.Cloud.Folder, "kubeconfig");
+
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
+
+    /// <summary>The first test of a class builds the cluster, so that a failure belongs to a test and leaves evidence.</summary>
+    public Task BuildOnceAsync(int workers = 2, bool isNewVersion = false) => _building ??= BuildAsync(workers, isNewVersion);
+
+    public Task<string> KubectlAsync(params string[] arguments) =>
+        Tool.RunAsync("kubectl", [$"--kubeconfig={Kubeconfig}", $"--cache-dir={Kubeconfig}.cache", .. arguments]);
+
+    /// <summary>Gives kubectl and the witness a kubeconfig with the current keys.</summary>
+    public async Task RenewKubeconfigAsync() => Witness.Client = new(_addresses!, await WriteKubeconfigAsync());
+
+    /// <summary>The JSON of a command's dry run.</summary>
+    public async Task<JsonElement> PlanAsync(params string[] command) => (await Lab.RunAsync([.. command, "--dry-run"])).Summary;
+
+    /// <summary>Fails if the witness has lost a write, or a request outside the gaps, since the last call.</summary>
+    public async Task ShouldHaveServedAsync(params Gap[] gaps)
+    {
+        var requests = await Witness.TakeRequestsAsync();
+        var memory = Lab.Cloud.Nodes.Sum(node => node.Memory()) + Environment.WorkingSet;
+        Report(requests, memory);
+
+        var failed = Verdict.Unannounced(requests, gaps);
+        failed.Count.ShouldBe(0, $"Requests failed that no plan had announced. The first:\n{string.Join('\n', failed.Take(20))}");
+        (await Witness.LostWritesAsync()).ShouldBeEmpty("Acknowledged writes are lost.");
+        memory.ShouldBeLessThan(MostMemory);
+    }
+
+    /// <summary>Fails unless the cluster has these nodes, each Ready, schedulable and with this kubelet.</summary>
+    public async Task ShouldHaveNodesAsync(int workers, string version)
+    {
+        var expected = Names("master", 3).Concat(Names("worker", workers)).Select(name => $"{name} Ready {version}");
+        var rows = (await KubectlAsync("get", "nodes", "--no-headers")).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        var found = rows.Select(row => row.Split(' ', StringSplitOptions.RemoveEmptyEntries)).Select(row => $"{row[0]} {row[1]} {row[^1]}");
+        found.ShouldBe(expected);
+
+        static IEnumerable<string> Names(string role, int count) => Enumerable.Range(1, count).Select(n => $"{RealLab.Cluster}-{role}-{n}");
+    }
+
+    /// <summary>Each test calls it at its end.</summary>
+    public Task SaveEvidenceAsync()
+    {
+        var context = TestContext.Current;
+        return _lab?.SaveEvidenceAsync(context.TestMethod!.MethodName, context.TestState?.Result != TestResult.Passed)
+            ?? Task.CompletedTask;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_witness is not null)
+            await _witness.DisposeAsync();
+        if (_lab is not null)
+            await _lab.DisposeAsync();
+    }
+
+    private async Task BuildAsync(int workers, bool isNewVersion)
+    {
+        _lab = await RealLab.StartAsync(workers, isNewVersion);
+        (await Lab.RunAsync("bootstrap", RealLab.Cluster, "--spec", Lab.Spec)).Changes.ShouldBePositive();
+
+        var kubeconfig = await WriteKubeconfigAsync();
+        await KubectlAsync(
+            "create", "--validate=false", "-f", Repository.PathOf("docs/hello.yaml"), "-f", Repository.PathOf("tests/Real/witness.yaml"));
+        _addresses = await ReadAddressesAsync();
+        _witness = new(Lab.Cloud, new(_addresses, kubeconfig), Lab.Timeline);
+
+        // While the page starts, one node may know it before another.
+        await Witness.TakeRequestsAsync();
+    }
+
+    private async Task<string> WriteKubeconfigAsync()
+    {
+        var kubeconfig = await Lab.PrintAsync("kubeconfig", RealLab.Cluster);
+        await File.WriteAllTextAsync(Kubeconfig, kubeconfig);
+        return kubeconfig;
+    }
+
+    private async Task<Addresses> ReadAddressesAsync()
+    {
+        using var api = Lab.Cloud.OpenApi();
+        var elasticIps = (await api.ElasticIps.ListAsync()).ToDictionary(ip => (int)ip.Healthcheck!.Port, ip => ip.Ip!);
+        var listed = await KubectlAsync("get", "services", "-A", "-o", "jsonpath={range .items[*]}{.metadata.name}={.spec.clusterIP} {end}");
+        var services = listed.Trim().Split(' ').Select(pair => pair.Split('=')).ToDictionary(pair => pair[0], pair => pair[1]);
+        return new(elasticIps[80], elasticIps[6443], services["kubernetes"], services["hello"], services["kube-dns"]);
+    }
+
+    private void Report(IReadOnlyList<Request> requests, long memory)
+    {
+        var routes = requests.GroupBy(request => request.Route).OrderBy(route => route.Key)
+            .Select(route => $"{route.Key} {route.Count(request => request.Error is not null)} of {route.Count()}");
+        var text = $"Failed requests: {string.Join(", ", routes)}. Writes: {Witness.Writes.Count}. Memory: {memory / 1_000_000} MB.";
+        Lab.Timeline.Note(text);
+        TestContext.Current.TestOutputHelper?.WriteLine(text);
+    }
+}
