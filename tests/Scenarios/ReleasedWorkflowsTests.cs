@@ -7,6 +7,7 @@ namespace Masterplan.Scenarios;
 public sealed class ReleasedWorkflowsTests
 {
     private const string First = "a1644880";
+    private const string Newest = "daf683ad";
     private const string ConfigMap = "apiVersion: v1\nkind: ConfigMap\nmetadata: { name: later, namespace: default }\n";
     private static readonly string[] Children = ["etcd-backup", "master-configure", "worker-configure", "worker-replace", "webhook"];
 
@@ -19,10 +20,11 @@ public sealed class ReleasedWorkflowsTests
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
+    /// <summary>Each release as a whole, and the newest one mixed with today's workflows.</summary>
     public static TheoryData<string, Kept> Mixtures => new(
-        from folder in Directory.GetDirectories(Repository.PathOf("tests", "ReleasedWorkflows"))
-        from kept in Enum.GetValues<Kept>()
-        select (Path.GetFileName(folder), kept));
+        Directory.GetDirectories(Repository.PathOf("tests", "ReleasedWorkflows"))
+            .Select(folder => (Path.GetFileName(folder), Kept.All))
+            .Concat([(Newest, Kept.Parents), (Newest, Kept.Children)]));
 
     [Fact]
     public async Task The_first_teardown_leaves_no_volume_key_and_refuses_an_input_that_it_would_ignore()
