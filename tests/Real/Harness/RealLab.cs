@@ -69,7 +69,11 @@ internal sealed class RealLab(LabCloud cloud, string spec, IReadOnlyList<string>
     public async Task SaveEvidenceAsync(string test, bool hasFailed)
     {
         var results = Environment.GetEnvironmentVariable("REAL_RESULTS") ?? Path.Combine(AppContext.BaseDirectory, "results");
-        var folder = Directory.CreateDirectory(Path.Combine(results, test)).FullName;
+        var folder = Path.GetFullPath(Path.Combine(results, test));
+        if (Directory.Exists(folder))
+            Directory.Delete(folder, recursive: true);
+
+        Directory.CreateDirectory(folder);
         await Timeline.SaveAsync($"{folder}/timeline.txt");
         if (!hasFailed)
             return;

@@ -20,10 +20,10 @@ public abstract class RealTests(RealCluster cluster) : IClassFixture<RealCluster
     }
 }
 
-/// <summary>A test on real Kubernetes. Its limit only ends a test that hangs.</summary>
+/// <summary>A test on real Kubernetes. Its limit ends a hanging test before the queue does, so that it leaves evidence.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class RealFactAttribute : FactAttribute
 {
     public RealFactAttribute([CallerFilePath] string? sourceFilePath = null, [CallerLineNumber] int sourceLineNumber = -1)
-        : base(sourceFilePath, sourceLineNumber) => Timeout = (int)TimeSpan.FromMinutes(30).TotalMilliseconds;
+        : base(sourceFilePath, sourceLineNumber) => Timeout = (int)TimeSpan.FromMinutes(19).TotalMilliseconds;
 }

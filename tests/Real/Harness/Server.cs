@@ -53,8 +53,8 @@ internal sealed class Server(RealLab lab, Process process, HttpClient http) : IA
         if (!process.HasExited)
             await Tool.TryAsync("kill", "-TERM", $"{process.Id}");
 
-        var (code, output, error) = await _ended;
-        lab.Timeline.Note($"The server ended with code {code}: {output}{error}");
+        var (code, _, error) = await _ended;
+        lab.Timeline.Note($"The server ended with code {code}: {error}");
         process.Dispose();
         http.Dispose();
     }

@@ -10,10 +10,12 @@ namespace Masterplan.Real.Watching;
 /// <summary>The addresses of a cluster: two elastic IPs, and three Services.</summary>
 internal sealed record Addresses(string Ingress, string Api, string ApiService, string PageService, string DnsService);
 
-/// <summary>Sends single requests, each on a new connection and without a retry. A wrong answer is an exception.</summary>
+/// <summary>Sends single requests, each on a new connection. A wrong answer is an exception.</summary>
 internal sealed class Client(Addresses addresses, string kubeconfig)
 {
     private const string Objects = "/api/v1/namespaces/witness/configmaps";
+
+    private static readonly TimeSpan ResolverTimeout = TimeSpan.FromSeconds(5);
 
     private readonly SslStreamCertificateContext _certificate = SslStreamCertificateContext.Create(
         X509Certificate2.CreateFromPem(Field(kubeconfig, "client-certificate-data"), Field(kubeconfig, "client-key-data")),
@@ -112,8 +114,26 @@ internal sealed class Client(Addresses addresses, string kubeconfig)
         return policy;
     }
 
-    /// <summary>Asks for the address of the page's Service. It is the end of the right answer (RFC 1035, section 4.1).</summary>
+    /// <summary>
+    /// Nothing below DNS sends a lost datagram again, as TCP does for the other routes. So a query without any answer is sent
+    /// once more, as a resolver does. A refusal or a wrong answer is final.
+    /// </summary>
     private async Task ResolveAsync(Source source, CancellationToken token)
+    {
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(token);
+        patience.CancelAfter(ResolverTimeout);
+        try
+        {
+            await QueryAsync(source, patience.Token);
+        }
+        catch (OperationCanceledException) when (!token.IsCancellationRequested)
+        {
+            await QueryAsync(source, token);
+        }
+    }
+
+    /// <summary>Asks for the address of the page's Service. It is the end of the right answer (RFC 1035, section 4.1).</summary>
+    private async Task QueryAsync(Source source, CancellationToken token)
     {
         byte[] header = [0, 1, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0];
         var name = "hello.default.svc.cluster.local.".Split('.').Select(label => $"{(char)label.Length}{label}");

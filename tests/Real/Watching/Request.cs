@@ -3,7 +3,7 @@ namespace Masterplan.Real.Watching;
 /// <summary>The way that a request takes. A write goes to the API too.</summary>
 public enum Route { Ingress, Api, Service, Dns }
 
-/// <summary>A request that has ended. It was sent once, on a new connection.</summary>
+/// <summary>A request that has ended.</summary>
 public sealed record Request(Route Route, string From, DateTimeOffset Began, DateTimeOffset Ended, string? Error)
 {
     public override string ToString() =>

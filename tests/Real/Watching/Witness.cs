@@ -8,7 +8,7 @@ namespace Masterplan.Real.Watching;
 /// <summary>Uses a cluster all the time: requests on each route, from outside and from a pod on each worker, and numbered writes.</summary>
 internal sealed class Witness : IAsyncDisposable
 {
-    private const string Writer = "the writer";
+    private static readonly Source Writer = new("the writer");
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(300);
 
@@ -87,7 +87,7 @@ internal sealed class Witness : IAsyncDisposable
         var expected = Workers
             .SelectMany(worker => Enum.GetValues<Route>().Select(route => (worker.Machine.Name, route)))
             .Concat(Source.Outside.Routes.Select(route => (Source.Outside.Name, route)))
-            .Append((Writer, Route.Api));
+            .Append((Writer.Name, Route.Api));
         return [.. expected.Where(way => _lastAnswers.GetValueOrDefault(way) <= since)];
     }
 
@@ -111,7 +111,7 @@ internal sealed class Witness : IAsyncDisposable
         for (var number = 1; await PauseAsync(); number++)
         {
             var name = $"write-{number}";
-            var sending = SendAsync(new(Writer), Route.Api, token => Client.WriteAsync(name, token));
+            var sending = SendAsync(Writer, Route.Api, token => Client.WriteAsync(name, token));
             await TrackAsync(sending);
             if (await sending is { Error: null } request)
                 _writes.Enqueue(new(name, request.Began, request.Ended));
