@@ -88,6 +88,7 @@ public sealed class WorkflowMergeTests(SharedServer shared) : IClassFixture<Shar
     [InlineData("a1644880")]
     [InlineData("4d4f975d")]
     [InlineData("daf683ad")]
+    [InlineData("5ae7fb0b")]
     public void A_released_workflow_keeps_a_setting_and_a_new_step_and_nothing_that_Studio_has_added(string release)
     {
         foreach (var old in Release.ReadFolder(Repository.PathOf("tests", "ReleasedWorkflows", release)))
