@@ -26,8 +26,24 @@ internal static class EtcdObserver
         return health with { Summary = EtcdHealth.Naming(scope.Cluster, health.Summary) };
     }
 
+    /// <summary>
+    /// Counts the members that etcd lists, because masters of the spec may be deleted, or have yet to join.
+    /// The leaving master may be silent, so it is asked last.
+    /// </summary>
+    public static async Task<EtcdHealth> ObserveRestAsync(ClusterScope scope, EtcdCluster cluster, string leaving)
+    {
+        var held = await scope.HeldAsync();
+        var masters = held.MasterAddresses(scope.Plan).OrderBy(master => master.Key == leaving).ToList();
+        if (masters.Count == 0)
+            return new(HasQuorum: false, AllHealthy: false, "no master has an address", Size: 0, Leader: null);
+
+        var health = await ObserveAsync(
+            cluster, masters, name => scope.OpenAsync(name), held: null, leaving, scope.CancellationToken, expected: 0);
+        return health with { Summary = EtcdHealth.Naming(scope.Cluster, health.Summary) };
+    }
+
     public static async Task<EtcdHealth> ObserveAsync(EtcdCluster cluster, IReadOnlyList<KeyValuePair<string, string>> masters,
-        Func<string, Task<INode>> open, INode? held, string? except, CancellationToken cancellationToken)
+        Func<string, Task<INode>> open, INode? held, string? except, CancellationToken cancellationToken, int? expected = null)
     {
         EtcdHealth? best = null;
         NodeException? unreachable = null;
@@ -37,7 +53,7 @@ internal static class EtcdObserver
             {
                 await using var opened = master.Key == held?.Name ? null : await open(master.Key);
                 var health = EtcdVerdict.Judge(await new EtcdCtl(opened ?? held!, cluster, masters).ObserveAsync(cancellationToken),
-                    masters.Count, except);
+                    expected ?? masters.Count, except);
                 if (health.HasQuorum)
                     return health;
                 best ??= health;

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Drains;
 using Masterplan.Activities.Ingress;
 using Masterplan.Activities.Masters;
@@ -7,21 +8,28 @@ using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 using Masterplan.Exoscale.BlockStorage;
 using Masterplan.Exoscale.Instances;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Cloud;
 
 [Activity("Masterplan", "Cloud",
-    "Deletes the instance of a node with its disk. Detaches its volumes first, and keeps them.",
+    "Deletes the instance of a node with its disk. Detaches its volumes first, and keeps them. "
+        + "A master waits until both etcd clusters have a quorum without it.",
     DisplayName = "Delete node's instance")]
-public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNode
+public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNode, ISafeguard
 {
+    private const string IsNeeded = "IsNeeded";
+
     private static readonly TimeSpan HandoverPatience = TimeSpan.FromMinutes(1);
 
     [Input(
         DisplayName = "For teardown",
-        Description = "Whether a protected cluster refuses the deletion.",
+        Description = "A protected cluster then refuses the deletion, and no master waits for etcd.",
         DefaultValue = false)]
     public Input<bool> ForTeardown { get; set; } = new(false);
+
+    /// <summary>While the cluster cannot do without this master, the step is a quorum check.</summary>
+    bool ISafeguard.IsGuarding(ActivityExecutionContext context) => context.GetProperty<bool>(IsNeeded);
 
     protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node)
     {
@@ -38,6 +46,8 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
                 return leaving;
             if (ours.State == InstanceState.Running && !scope.Context.Get(ForTeardown))
                 await HandOverAsync(scope, node.Name);
+            if (node.Role == NodeRole.Master && !ours.IsLeaving && !await GivesUpQuorumAsync(scope, ours))
+                await RequireQuorumAsync(scope, node.Name);
             return await AdvanceAsync(scope, ours);
         }
 
@@ -54,6 +64,35 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
         if (await scope.FindInstanceAsync(node) is { ResourceId: { } id })
             await WithdrawAsync(scope, scope.IsAssumed(node) ? null : Guid.Parse(id));
         await PreviewAsync(scope, node);
+    }
+
+    /// <summary>Precedes each request, because a drain or a crash may have taken hours since the last check.</summary>
+    private static async Task RequireQuorumAsync(ClusterScope scope, string master)
+    {
+        scope.Context.SetProperty(IsNeeded, true);
+        if (await NeededMaster.ObstacleToDeletionAsync(scope, master) is { } needed)
+            throw new NotYetException(needed.Waiting);
+
+        scope.Context.SetProperty(IsNeeded, false);
+    }
+
+    /// <summary>
+    /// True in a teardown, and in a recovery that has fenced the master and rebuilds etcd.
+    /// The teardowns of early releases lack the input, and a user's run may call either workflow as its child.
+    /// </summary>
+    private async Task<bool> GivesUpQuorumAsync(ClusterScope scope, Instance instance)
+    {
+#if ELSA
+        var workflow = scope.Context.WorkflowExecutionContext.Workflow.Identity.DefinitionId;
+#else
+        var workflow = scope.Context.WorkflowExecutionContext.DefinitionId;
+#endif
+        if (scope.Context.Get(ForTeardown) || workflow is WorkflowIds.Teardown or WorkflowIds.RecoveryQuorum)
+            return true;
+
+        var reach = (await scope.FootprintAsync()).Reach;
+        var isFenced = instance.State is InstanceState.Stopped or InstanceState.Error;
+        return reach == Reach.Final || (reach == Reach.Alone && isFenced);
     }
 
     private static async Task HandOverAsync(ClusterScope scope, string node)

@@ -43,6 +43,10 @@ public sealed class DeleteRemovedMasters : CloudActivity, IPreviewed
         }
     }
 
+    /// <summary>Null unless the instance is that of a removed master, which etcd may still need.</summary>
+    internal static async Task<CloudStep?> ObstacleAsync(ClusterScope scope, string instance) =>
+        Removed(scope.Plan).Any(master => master.Name == instance) ? await ObstacleAsync(scope) : null;
+
     private static IEnumerable<PlannedNode> Removed(ClusterPlan plan)
     {
         var largest = plan.Spec with { Masters = plan.Spec.Masters with { Count = 5 } };

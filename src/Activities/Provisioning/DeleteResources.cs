@@ -1,3 +1,4 @@
+using Masterplan.Activities.Lifecycle.Masters;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
@@ -69,6 +70,9 @@ public sealed class DeleteResources : CloudActivity, IPreviewed
         {
             if (await scope.Ledger.IsSharedAsync(scope.Cluster, resource.Id, scope.CancellationToken))
                 continue;
+            if (kind == ResourceKinds.Instance && onlyUnplanned && scope.Preview is null
+                && await DeleteRemovedMasters.ObstacleAsync(scope, resource.Name) is { } needed)
+                return needed;
 
             var step = await RemoveAsync(scope, kind, resource);
             if (!step.IsSettled)

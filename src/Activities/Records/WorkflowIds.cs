@@ -46,6 +46,7 @@ public static class WorkflowIds
     internal const string NodeRotation = "rotation-node";
     internal const string NodeUpgrade = "node-upgrade";
     internal const string RecoveryMasters = "recovery-masters";
+    internal const string RecoveryQuorum = "recovery-quorum";
     internal const string SparesLaunch = "spares-launch";
     internal const string UpgradePrepare = "upgrade-prepare";
 }

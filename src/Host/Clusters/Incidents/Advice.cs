@@ -240,6 +240,16 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
         [nameof(WaitForOtherRuns)] = "Let the run that the message names end, or cancel it.",
         [nameof(DrainNode)] = Drain,
         [nameof(DrainAndUpgradeNode)] = Drain,
+        [nameof(Activities.Cloud.DeleteInstance)] = new(
+            "If the cluster cannot do without this master, start the other master or member that is away. "
+            + $"If that master is lost, cancel this run and run `masterplan master-replace {Name} MASTER`, "
+            + $"or `masterplan recover {Name}` if most are lost. Otherwise, check the instance in Exoscale's portal.",
+            [
+                .. BringBack,
+                Compact,
+                Remedy.Run(Remedy.MasterLost, Cancel, $"master-replace {Name} MASTER"),
+                Remedy.Run(Remedy.MostMastersLost, $"recover {Name}"),
+            ]),
         [nameof(WaitForControlPlane)] = Members,
         [nameof(Activities.Runbooks.BeginNodeTurn)] = Members,
         [nameof(Activities.Runbooks.WaitForNodeReturn)] = NodeOrService,

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Host.Simulation.Checks;
 using Masterplan.Rehearsal.Virtual;
@@ -20,6 +21,10 @@ internal static class EtcdHazards
     /// <summary>The member stops after the command's own checks.</summary>
     public static IReadOnlyList<Hazard> AtStart { get; } =
         [.. EtcdCluster.All.Select(etcd => Hazard.Of(trial => StopAtStart(trial, etcd)))];
+
+    /// <summary>The member stops after the checks of another master's turn, when its drain begins.</summary>
+    public static IReadOnlyList<Hazard> DuringDrain { get; } =
+        [.. EtcdCluster.All.Select(etcd => Hazard.Of(trial => StopDuringDrain(trial, etcd)))];
 
     public static Hazard AtLastChange { get; } = Hazard.Of(StopAtLastChange);
 
@@ -53,6 +58,20 @@ internal static class EtcdHazards
 
     private static void StopAtStart(Trial trial, EtcdCluster etcd) =>
         trial.DuringCrash(() => StopAsync(trial, FirstMaster(trial.Scene), etcd, guardsQuorum: true));
+
+    private static void StopDuringDrain(Trial trial, EtcdCluster etcd)
+    {
+        trial.StepBegan += Look;
+
+        void Look(RunEvent step)
+        {
+            if (step.ActivityType != $"Masterplan.{nameof(DrainNode)}")
+                return;
+
+            trial.StepBegan -= Look;
+            StopAtStart(trial, etcd);
+        }
+    }
 
     private static void StopAfterFirstMaster(Trial trial, EtcdCluster etcd)
     {

@@ -197,7 +197,7 @@ internal static class Exercises
             Command("master-replace NAME NAME-master-3"))
         {
             Masters = 3,
-            Hazards = [.. EtcdHazards.AtStart, HeldLock, EtcdHazards.AtLastChange],
+            Hazards = [.. EtcdHazards.AtStart, .. EtcdHazards.DuringDrain, HeldLock, EtcdHazards.AtLastChange],
         },
         new("fewer masters", [WorkflowIds.MasterRemove, WorkflowIds.MasterWithdraw, MasterUpdateNodes],
             Command("master-remove NAME --masters 1"))
