@@ -38,6 +38,14 @@ internal sealed class RestartQueue(ClusterScope scope)
         changes.StaticPods.Count > 0
         || changes.Units.Any(unit => unit.Name is NodeUnits.Flanneld or NodeUnits.Containerd);
 
+    public static async Task<bool> RunsKubeProxyAsync(INode node, CancellationToken cancellationToken)
+    {
+        // The spec may give kube-proxy another port.
+        var sockets = await node.MustRunAsync(cancellationToken, "ss", "-Hltnp");
+        return sockets.Contains($"\"{StaticPods.KubeProxy}\"", StringComparison.Ordinal)
+            || ListeningPort.Find(sockets, [KubeProxyPort]) is not null;
+    }
+
     /// <summary>Null if the node has a place, or one is free. It asks no node.</summary>
     public Progress? WaitForPlace(string node) => WaitAmong(Read(), node);
 
@@ -90,11 +98,7 @@ internal sealed class RestartQueue(ClusterScope scope)
         if (await node.UnreadyAsync(units, scope.CancellationToken) is [var unit, ..])
             return unit;
 
-        // The spec may give kube-proxy another port.
-        var sockets = await node.MustRunAsync(scope.CancellationToken, "ss", "-Hltnp");
-        var listens = sockets.Contains($"\"{StaticPods.KubeProxy}\"", StringComparison.Ordinal)
-            || ListeningPort.Find(sockets, [KubeProxyPort]) is not null;
-        return listens ? null : StaticPods.KubeProxy;
+        return await RunsKubeProxyAsync(node, scope.CancellationToken) ? null : StaticPods.KubeProxy;
     }
 
     /// <summary>Takes a free place, or extends that of the node. Returns all places.</summary>

@@ -12,13 +12,19 @@ using Masterplan.Activities.Steps;
 namespace Masterplan.Activities.Kubernetes.Drain;
 
 [Activity("Masterplan", "Kubernetes",
-    "Drains a node without breaking a PodDisruptionBudget, replaces its static pods except etcd meanwhile, and upgrades its kubelet. "
+    "Drains a node without breaking a PodDisruptionBudget. Then replaces kube-proxy, its other static pods except etcd, and its kubelet. "
         + "The node stays cordoned.",
     DisplayName = "Drain and upgrade node")]
 public sealed class DrainAndUpgradeNode : NodeActivity, IPreviewed, IOnlyChanges, IDisruptsNode
 {
     private const string NotReadySinceProperty = "NotReadySince";
+    private const string ProxyAwaySinceProperty = "ProxyAwaySince";
     private static readonly TimeSpan UntilSkipped = TimeSpan.FromMinutes(10);
+
+    /// <summary>kube-proxy may need the API server that changes next. The gate reports one that stays away.</summary>
+    private static readonly TimeSpan ProxyPatience = TimeSpan.FromMinutes(2);
+
+    private static readonly Progress NoApiServer = Progress.NotYet("No API server is ready");
 
     [Required]
     [Input(DisplayName = "Version", Description = "The Kubernetes version to reach, as v1.37.1.")]
@@ -119,20 +125,85 @@ public sealed class DrainAndUpgradeNode : NodeActivity, IPreviewed, IOnlyChanges
         if (isDue && await DrainAdmission.WaitAsync(scope, name) is { } limited)
             return limited;
 
+        return await ChangeAsync(scope, machine, desired, version, isDue);
+    }
+
+    /// <summary>A node whose kubelet is not due only gets its static pods, without a drain.</summary>
+    private static async Task<Progress> ChangeAsync(
+        ClusterScope scope, INode machine, NodeConfiguration desired, KubernetesVersion version, bool isDue)
+    {
+        var name = machine.Name;
+        if (await ReplaceProxyAsync(scope, machine, desired.StaticPods, drains: isDue) is { } replacing)
+            return replacing;
+
         // An only master has no API server meanwhile, so nothing before this may need one.
-        var stopping = isDue ? await new MasterChange(scope, name).ReplaceAsync(machine, desired.StaticPods) : null;
-        if (stopping?.Delay == TimeSpan.Zero)
+        if (isDue && await new MasterChange(scope, name).ReplaceAsync(machine, desired.StaticPods) is { } stopping)
             return stopping;
         if (await scope.FindApiServerAsync() is not { } api)
-            return stopping ?? Progress.NotYet("No API server is ready");
+            return NoApiServer;
 
-        if (isDue && await DrainAsync(scope, api, name, stopping) is { } waiting)
+        if (isDue && (await WaitForOwnApiServerAsync(scope, name) ?? await DrainAsync(scope, api, name)) is { } waiting)
             return waiting;
         if (isDue)
             await UpgradeKubeletAsync(scope, machine, desired, version);
 
         return await new MasterChange(scope, name).AdvanceAsync(machine, desired.StaticPods)
             ?? Reached(await api.NodeAsync(name, scope.CancellationToken), name, version);
+    }
+
+    /// <summary>
+    /// Null once the new kube-proxy runs. The old one has to see the evicted pods leave. The new one has to see the
+    /// API server and the kubelet restart, because it would keep a chain that the old one has emptied
+    /// (kubernetes/kubernetes#130119).
+    /// </summary>
+    private static async Task<Progress?> ReplaceProxyAsync(
+        ClusterScope scope, INode node, IReadOnlyList<StaticPod> pods, bool drains)
+    {
+        var change = new MasterChange(scope, node.Name);
+        var proxy = pods.Single(pod => pod.Name == StaticPods.KubeProxy);
+        var found = await node.InspectAsync([.. pods.Select(pod => pod.Manifest.Path)], scope.CancellationToken);
+        var isOld = found.TryGetValue(proxy.Manifest.Path, out var fact) && fact != proxy.Manifest.Fact;
+
+        // Pods without a manifest are being replaced, and must not wait for a drain.
+        var isMidway = pods.Any(pod => pod != proxy && !found.ContainsKey(pod.Manifest.Path));
+        if (isMidway && await change.ReplaceAsync(node, pods) is { } stopping)
+            return stopping;
+        if (!isMidway && isOld && drains && await DrainBesideOldProxyAsync(scope, node) is { } draining)
+            return draining;
+
+        return await change.AdvanceAsync(node, [proxy]) ?? await WaitForProxyAsync(scope, node);
+    }
+
+    /// <summary>
+    /// Null also if the drain has to follow the change: kube-proxy is down already, or a master's change may bring the API back.
+    /// </summary>
+    private static async Task<Progress?> DrainBesideOldProxyAsync(ClusterScope scope, INode node)
+    {
+        if (!await RestartQueue.RunsKubeProxyAsync(node, scope.CancellationToken))
+            return null;
+        if (await scope.FindApiServerAsync() is { } api)
+            return await DrainAsync(scope, api, node.Name);
+
+        return scope.Plan.Node(node.Name).Role == NodeRole.Master ? null : NoApiServer;
+    }
+
+    private static async Task<Progress?> WaitForProxyAsync(ClusterScope scope, INode node)
+    {
+        if (await RestartQueue.RunsKubeProxyAsync(node, scope.CancellationToken))
+            return null;
+
+        var isPatient = TimeSinceFirst(scope, ProxyAwaySinceProperty) < ProxyPatience;
+        return isPatient ? Progress.NotYet($"kube-proxy on '{node.Name}' is starting") : null;
+    }
+
+    /// <summary>The time since the first call with this property.</summary>
+    private static TimeSpan TimeSinceFirst(ClusterScope scope, string property)
+    {
+        var spent = Spent(scope.Context);
+        var stored = scope.Context.GetProperty<string>(property);
+        var since = stored is null ? spent : TimeSpan.Parse(stored, CultureInfo.InvariantCulture);
+        scope.Context.SetProperty(property, $"{since}");
+        return spent - since;
     }
 
     /// <summary>
@@ -143,11 +214,7 @@ public sealed class DrainAndUpgradeNode : NodeActivity, IPreviewed, IOnlyChanges
     {
         await scope.RestartAsync(worker, await worker.StoppedAsync([NodeUnits.Kubelet], scope.CancellationToken));
 
-        var spent = Spent(scope.Context);
-        var stored = scope.Context.GetProperty<string>(NotReadySinceProperty);
-        var since = stored is null ? spent : TimeSpan.Parse(stored, CultureInfo.InvariantCulture);
-        scope.Context.SetProperty(NotReadySinceProperty, $"{since}");
-        if (spent - since < UntilSkipped)
+        if (TimeSinceFirst(scope, NotReadySinceProperty) < UntilSkipped)
             return Starting(worker.Name, version);
 
         // The kubelet replaces its static pods when it returns.
@@ -163,23 +230,11 @@ public sealed class DrainAndUpgradeNode : NodeActivity, IPreviewed, IOnlyChanges
     private static Progress Starting(string name, KubernetesVersion version) =>
         Progress.NotYet($"The kubelet {version} of '{name}' is starting");
 
-    /// <summary>Null once the kubelet may be replaced.</summary>
-    private static async Task<Progress?> DrainAsync(
-        ClusterScope scope, KubernetesApi api, string name, Progress? stopping)
-    {
-        try
-        {
-            var node = await NodeDrain.RegisteredAsync(scope, api, name);
-            var draining = await NodeDrain.AdvanceAsync(scope, api, node);
-            if ((draining ?? stopping) is { } waiting)
-                return waiting;
-        }
-        catch (MasterplanException fault) when (!fault.IsTransient && stopping is not null)
-        {
-            // The run must not suspend while the manifests of the old static pods are removed.
-            return stopping;
-        }
+    private static async Task<Progress?> DrainAsync(ClusterScope scope, KubernetesApi api, string name) =>
+        await NodeDrain.AdvanceAsync(scope, api, await NodeDrain.RegisteredAsync(scope, api, name));
 
+    private static async Task<Progress?> WaitForOwnApiServerAsync(ClusterScope scope, string name)
+    {
         if (scope.Plan.Node(name).Role != NodeRole.Master)
             return null;
 

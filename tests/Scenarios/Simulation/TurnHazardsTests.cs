@@ -12,6 +12,12 @@ public sealed class TurnHazardsTests
     public Task A_member_that_stops_during_the_drain_of_a_replaced_master_costs_no_quorum(int hazard, string situation) =>
         ShouldHoldAsync("a replaced master", EtcdHazards.DuringDrain[hazard], situation);
 
+    [Theory]
+    [InlineData("an upgrade", "cluster-upgrade has succeeded")]
+    [InlineData("a rollback", "cluster-rollback has succeeded")]
+    public Task Kube_proxy_follows_the_endpoints_that_the_turn_of_its_node_changes(string exercise, string situation) =>
+        ShouldHoldAsync(exercise, Hazard.None, situation);
+
     private static async Task ShouldHoldAsync(string name, Hazard hazard, string situation)
     {
         var exercise = Exercises.All.Single(one => one.Name == name);

@@ -20,6 +20,7 @@ internal sealed class Requests
     private readonly Dictionary<string, RunPreview> _plans = new(StringComparer.Ordinal);
     private HashSet<Guid> _accepting = [];
     private HashSet<Guid> _routing = [];
+    private HashSet<Guid> _servingApi = [];
     private HashSet<Backend> _answering = [];
     private long _revision;
 
@@ -39,6 +40,7 @@ internal sealed class Requests
         var workers = nodes.Where(IsServingWorker).ToList();
         CheckEntries(workers);
         CheckRoutes(workers);
+        CheckProxies(nodes);
         CheckBackends();
     }
 
@@ -65,6 +67,30 @@ internal sealed class Requests
         if (routing.Count == 0 && _routing.Count > _scene.Plan.Spec.Maintenance.MaxUnavailable)
             Fail("No worker routes requests to Services, because all restart their programs at once.");
     }
+
+    /// <summary>The pods that stay on a drained node still send requests to Services, by the rules of its kube-proxy.</summary>
+    private void CheckProxies(IReadOnlyList<NodeState> nodes)
+    {
+        var servedApi = _servingApi;
+        _servingApi = [.. nodes.Where(node => node.ApiServer is not null).Select(node => node.Id)];
+        var stale = nodes.Where(node => node is { IsUp: true, HasOurCordon: true, Machine.Network.FollowsEndpoints: false });
+        foreach (var node in stale.Where(_ => IsUndisturbedChangeOfVersion()))
+        {
+            if (_scene.World.Cluster!.Objects.PodsOn(node.Name).FirstOrDefault(IsEvicted) is { } pod)
+                Fail($"Requests from '{node.Name}' still go to '{pod.Name()}', because kube-proxy is away during the drain.");
+            if (node.ApiServer is null && servedApi.Contains(node.Id))
+                Fail($"Requests from '{node.Name}' still go to its API server, which has stopped while kube-proxy is away.");
+        }
+
+        static bool IsEvicted(JsonObject pod) => pod.IsEnding() && BackendOf(pod) is not null;
+    }
+
+    private bool IsUndisturbedChangeOfVersion() =>
+        _scene.Injuries.Open.Count == 0
+        && _scene.Runs.Active.Any(run => run.Workflow is WorkflowIds.Upgrade or WorkflowIds.Rollback && IsUndisturbed(run));
+
+    /// <summary>The one event is the command that has started the run.</summary>
+    private bool IsUndisturbed(WatchedRun run) => _scene.Story.Lines.Count(line => line.IsEvent && line.Time >= run.Began) <= 1;
 
     private void CheckBackends()
     {
@@ -98,7 +124,7 @@ internal sealed class Requests
             return false;
         var runs = _scene.Runs.Active.Where(run => _plans.ContainsKey(run.Id)).ToList();
         return runs is [var only]
-            && _scene.Story.Lines.Count(line => line.IsEvent && line.Time >= only.Began) <= 1
+            && IsUndisturbed(only)
             && IsWanted(backend)
             && !Announces(_plans[only.Id], backend);
     }

@@ -32,6 +32,9 @@ public sealed class NetworkStack(SimulatedMachine machine)
     /// <summary>Whether the programs run that keep its routes and the rules of its Services up to date.</summary>
     public bool RoutesServices => machine.Containers.IsRunning && RunsPodNetwork && Runs("kube-proxy");
 
+    /// <summary>Whether kube-proxy has started, and keeps the rules of Services up to date.</summary>
+    public bool FollowsEndpoints => machine.Ports.All.Any(listener => listener.Process == "kube-proxy");
+
     private bool RunsPodNetwork => machine.Units.IsActive("flanneld.service") || Runs("cilium-agent");
 
     /// <summary>The cluster that its kubelet joined last.</summary>
