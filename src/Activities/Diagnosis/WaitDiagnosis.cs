@@ -10,13 +10,14 @@ using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Runbooks;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Diagnosis;
 
 /// <summary>
-/// Reads the logs of units and static pods that do not run, on the nodes for which a step waits.
+/// Reads the logs of units and static pods that do not run, and the ports of etcd, on the nodes for which a step waits.
 /// </summary>
 internal sealed class WaitDiagnosis(ClusterRegistry registry) : IWaitDiagnosis
 {
@@ -24,6 +25,7 @@ internal sealed class WaitDiagnosis(ClusterRegistry registry) : IWaitDiagnosis
     private const int MostLogs = 3;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
     private static readonly Regex Word = new("[a-z0-9-]+");
+    private static readonly Regex NeedsEtcd = new("etcd|API server");
 
     public async Task<string> ReadAsync(
         ActivityExecutionContext context, string waiting, CancellationToken cancellationToken)
@@ -51,6 +53,28 @@ internal sealed class WaitDiagnosis(ClusterRegistry registry) : IWaitDiagnosis
         }
 
         return string.Join(' ', found.Take(MostLogs));
+    }
+
+    public async Task<string> ReadPortsAsync(
+        ActivityExecutionContext context, string waiting, CancellationToken cancellationToken)
+    {
+        if (context.Activity is not NamedClusterActivity step || !NeedsEtcd.IsMatch(waiting))
+            return "";
+
+        try
+        {
+            var plan = await registry.PlanAsync(step.ClusterOf(context), cancellationToken);
+            var scope = new ClusterScope(context, plan, cancellationToken);
+            var known = (await scope.NodesAsync()).Where(row => row.HostKey is not null).Select(row => row.Name);
+            var masters = plan.Masters.Select(master => master.Name).Intersect(known).Intersect(Suspects(plan, waiting));
+            var found = await Task.WhenAll(masters.Select(master => BusyEtcdPort.ReadAsync(scope, master)));
+            var unnamed = found.SelectMany(ports => ports).Where(port => !waiting.Contains(port.Subject, StringComparison.Ordinal));
+            return string.Join(' ', unnamed.Select(port => port.Text));
+        }
+        catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, cancellationToken))
+        {
+            return "";
+        }
     }
 
     private static bool IsDiagnosed(ActivityExecutionContext context) => context.Activity

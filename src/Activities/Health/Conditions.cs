@@ -82,7 +82,7 @@ internal static class Conditions
     private static bool Explains(ActiveRun run, Condition condition, string? lockOwner)
     {
         var isAtNode = condition.Node is { } node && run.IsAt(node);
-        if (condition.Kind is ConditionKind.Resource or ConditionKind.Check)
+        if (condition.IsNeverIntended || condition.Kind is ConditionKind.Resource or ConditionKind.Check)
             return false;
         if (condition is { Kind: ConditionKind.Machine, IsFalse: true })
             return isAtNode && !run.IsQuiet;

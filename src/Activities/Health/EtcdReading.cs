@@ -23,6 +23,9 @@ internal sealed record EtcdReading(IReadOnlyList<EtcdMember> Members, EtcdHealth
     /// <summary>The members that answer only on their own master.</summary>
     public IReadOnlyList<string> CutOff { get; init; } = [];
 
+    /// <summary>Read only on the masters whose member is not healthy.</summary>
+    public IReadOnlyList<BusyEtcdPort> BusyPorts { get; init; } = [];
+
     public static async Task<ImmutableDictionary<string, Observed<EtcdReading>>> ReadAllAsync(
         ClusterScope scope, ClusterSnapshot snapshot)
     {
@@ -34,9 +37,17 @@ internal sealed record EtcdReading(IReadOnlyList<EtcdMember> Members, EtcdHealth
         // Opposite orders let different masters answer at the same time.
         var infra = ReadAsync(scope, snapshot, EtcdCluster.Infra, masters);
         var kubernetes = ReadAsync(scope, snapshot, EtcdCluster.Kubernetes, [.. Enumerable.Reverse(masters)]);
+        Observed<EtcdReading>[] seen = [await infra, await kubernetes];
+
+        var ailing = masters.Where(master => seen.Any(one => one.Value?.Health.Healthy.Contains(master) == false));
+        var busy = await Task.WhenAll(ailing.Select(master => BusyEtcdPort.ReadAsync(scope, master)));
         return snapshot.Etcd
-            .SetItem(EtcdCluster.Infra.Id, await infra)
-            .SetItem(EtcdCluster.Kubernetes.Id, await kubernetes);
+            .SetItem(EtcdCluster.Infra.Id, WithPorts(await infra, EtcdCluster.Infra))
+            .SetItem(EtcdCluster.Kubernetes.Id, WithPorts(await kubernetes, EtcdCluster.Kubernetes));
+
+        Observed<EtcdReading> WithPorts(Observed<EtcdReading> one, EtcdCluster cluster) => one.Value is { } reading
+            ? new(reading with { BusyPorts = [.. busy.SelectMany(ports => ports).Where(port => port.Etcd == cluster)] })
+            : one;
     }
 
     public bool Answers(string master) => Members.Any(member => member.Name == master && member.Status is not null);

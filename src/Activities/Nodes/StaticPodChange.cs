@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
@@ -87,7 +88,7 @@ internal static class StaticPodChange
         return obstacles is [{ Port: { } port, Pod: var pod }, ..]
             ? throw new NodeException(
                 $"Port {port.Port} of node '{node.Name}', which static pod '{pod.Name}' needs, is still held "
-                    + $"by {port.Holder}. It is tried again until the port is free; to free it by hand, end that process.",
+                    + $"by {port.Process}. It is tried again until the port is free; to free it by hand, end that process.",
                 isTransient: true)
             : null;
     }
@@ -133,16 +134,24 @@ internal static class StaticPodChange
 
 public sealed record ListeningPort(int Port, string Holder)
 {
+    private static readonly Regex FirstUser = new("""^users:\(\("(?<name>.*?)",pid=(?<pid>\d+)""");
+
+    /// <summary>The holder for people, as in "socat (pid 4711)".</summary>
+    internal string Process => FirstUser.Match(Holder) is { Success: true, Groups: var user }
+        ? $"{ErrorLines.Clean(user["name"].Value)} (pid {user["pid"].Value})"
+        : Holder;
+
     /// <summary>Reads the output of `ss -Hltnp`.</summary>
-    public static ListeningPort? Find(string ssOutput, IReadOnlyList<int> ports)
+    public static ListeningPort? Find(string ssOutput, IReadOnlyList<int> ports) => FindAll(ssOutput, ports).FirstOrDefault();
+
+    internal static IEnumerable<ListeningPort> FindAll(string ssOutput, IReadOnlyList<int> ports)
     {
         foreach (var line in ssOutput.Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
-            var columns = line.Split(' ', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+            // The name of a process may contain spaces.
+            var columns = line.Split(' ', 6, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
             if (columns.Length >= 4 && int.TryParse(columns[3][(columns[3].LastIndexOf(':') + 1)..], out var port) && ports.Contains(port))
-                return new(port, columns.Length > 5 ? columns[5] : "a process that ss does not name");
+                yield return new(port, columns.Length > 5 ? columns[5] : "a process that ss does not name");
         }
-
-        return null;
     }
 }

@@ -11,6 +11,10 @@ public abstract partial class DurableActivity : Activity
     internal const string SkippedKey = "Skipped";
     private const string StateProperty = "Attempts";
     private const string AdvancedProperty = "Advanced";
+
+    /// <summary>Ports are cheap to read, so they are read once when the same wait has occurred this often.</summary>
+    private const int WaitsUntilPorts = 4;
+
     private static readonly TimeSpan DiagnosisPeriod = TimeSpan.FromMinutes(1);
     private static readonly Meter Meter = new("Masterplan.Activities");
     private static readonly Counter<long> Retries = Meter.CreateCounter<long>("masterplan.step.retries", null,
@@ -195,8 +199,15 @@ public abstract partial class DurableActivity : Activity
         // A crashing container runs at times, so a look without a result keeps the earlier one, unless the wait has changed.
         if (Read(context)?.Last != state.Last)
             state = state with { Diagnosis = "" };
-        if ((!isExpired && state.Spent < state.DiagnosedAt + DiagnosisPeriod) || context.GetService<IWaitDiagnosis>() is not { } diagnosis)
+        if (context.GetService<IWaitDiagnosis>() is not { } diagnosis)
             return state;
+
+        var isDue = isExpired || state.Spent >= state.DiagnosedAt + DiagnosisPeriod;
+        if (isDue || state.BusyPorts.Length > 0 || Math.Max(state.Waits, state.Failures) == WaitsUntilPorts)
+            state = state with { BusyPorts = await diagnosis.ReadPortsAsync(context, state.Last, context.CancellationToken) };
+        if (!isDue)
+            return state;
+
         var found = await diagnosis.ReadAsync(context, state.Last, context.CancellationToken);
         return state with { Diagnosis = found.Length > 0 ? found : state.Diagnosis, DiagnosedAt = state.Spent };
     }
@@ -242,13 +253,15 @@ internal sealed record AttemptState(TimeSpan Spent, int Failures, int Waits, str
 
     public string Diagnosis { get; init; } = "";
 
+    public string BusyPorts { get; init; } = "";
+
     public TimeSpan DiagnosedAt { get; init; }
 
     /// <summary>The deadline counts from this value of Spent.</summary>
     public TimeSpan ItemBeganAt { get; init; }
 
     [JsonIgnore]
-    public string Shown => Diagnosis.Length == 0 ? Last : $"{Last.TrimEnd('.')}. {Diagnosis}";
+    public string Shown => $"{BusyPorts} {Diagnosis}".Trim() is { Length: > 0 } causes ? $"{Last.TrimEnd('.')}. {causes}" : Last;
 }
 
 /// <summary>Explains why a step has been waiting for long.</summary>
@@ -256,6 +269,9 @@ internal interface IWaitDiagnosis
 {
     /// <summary>Empty if nothing was found. Throws only if the step is cancelled.</summary>
     Task<string> ReadAsync(ActivityExecutionContext context, string waiting, CancellationToken cancellationToken);
+
+    /// <summary>Names the ports of etcd that other processes hold. Empty if there are none.</summary>
+    Task<string> ReadPortsAsync(ActivityExecutionContext context, string waiting, CancellationToken cancellationToken);
 }
 
 public static class RetryDelay

@@ -18,6 +18,12 @@ public sealed class TurnHazardsTests
     public Task Kube_proxy_follows_the_endpoints_that_the_turn_of_its_node_changes(string exercise, string situation) =>
         ShouldHoldAsync(exercise, Hazard.None, situation);
 
+    [Theory]
+    [InlineData(0, "socat takes port 2380")]
+    [InlineData(1, "socat takes port 12380")]
+    public Task An_upgrade_waits_for_a_busy_port_whose_holder_the_status_names(int hazard, string situation) =>
+        ShouldHoldAsync("an upgrade", EtcdHazards.BusyPort[hazard], situation);
+
     private static async Task ShouldHoldAsync(string name, Hazard hazard, string situation)
     {
         var exercise = Exercises.All.Single(one => one.Name == name);

@@ -50,6 +50,10 @@ internal sealed record Condition(string Key, string Part, string? Node = null)
     [JsonIgnore]
     public bool IsUntestable { get; init; }
 
+    /// <summary>No run causes this fault on purpose, so it is a finding also beside a run, which may be waiting for its end.</summary>
+    [JsonIgnore]
+    public bool IsNeverIntended { get; init; }
+
     /// <summary>The nodes that the cause names.</summary>
     [JsonIgnore]
     public IReadOnlyList<string> Nodes { get => field ?? (Node is null ? [] : [Node]); init; }

@@ -118,6 +118,8 @@ internal sealed class EtcdRule : IHealthRule
         var subject = $"The member of {id}-etcd on '{master}'";
         if (etcd.Health.Healthy.Contains(master))
             return member.Holds();
+        if (etcd.BusyPorts.Where(port => port.Node == master).ToList() is [_, ..] busy)
+            return OfBusyPorts(snapshot.Cluster, member, busy);
         if (IsUnlisted(etcd) && snapshot.BuiltMasters.Count() > 1)
             return member.Unknown($"{subject} cannot be asked without a quorum.") with { ExplainedBy = Of(id, "quorum").Key };
         if (etcd.Answers(master))
@@ -137,6 +139,14 @@ internal sealed class EtcdRule : IHealthRule
             ? NodeRemedies.RestartUnit(snapshot, master, NodeUnits.InfraEtcd)
             : NodeRemedies.RestartPod(snapshot, master, StaticPods.Etcd);
         return NodeRemedies.Prepend(member, restart, "restarts it");
+    }
+
+    private static Condition OfBusyPorts(string cluster, Condition member, List<BusyEtcdPort> ports)
+    {
+        const string Work = "End the process that holds the port.";
+        return (member with { IsNeverIntended = true })
+            .Fails("A port of etcd is busy", string.Join(' ', ports.Select(port => port.Text)))
+            .Advise($"{Work} `masterplan ssh {cluster} {member.Node}` logs in to the node.", Remedy.Work(Remedy.UnitFailed, Work));
     }
 
     /// <summary>A reboot is advised only if neither etcd cluster needs the master for its quorum.</summary>

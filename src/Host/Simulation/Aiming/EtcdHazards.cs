@@ -1,6 +1,7 @@
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Nodes.Files;
+using Masterplan.Host.Simulation.Actors;
 using Masterplan.Host.Simulation.Checks;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Runtime.Authoring.State;
@@ -25,6 +26,10 @@ internal static class EtcdHazards
     /// <summary>The member stops after the checks of another master's turn, when its drain begins.</summary>
     public static IReadOnlyList<Hazard> DuringDrain { get; } =
         [.. EtcdCluster.All.Select(etcd => Hazard.Of(trial => StopDuringDrain(trial, etcd)))];
+
+    /// <summary>The member stops after the command's own checks, and another process takes its peer port.</summary>
+    public static IReadOnlyList<Hazard> BusyPort { get; } =
+        [.. EtcdCluster.All.Select(etcd => Hazard.Of(trial => trial.DuringCrash(() => HoldPortAsync(trial, etcd))))];
 
     public static Hazard AtLastChange { get; } = Hazard.Of(StopAtLastChange);
 
@@ -116,7 +121,8 @@ internal static class EtcdHazards
 
     private static NodeState FirstMaster(Scene scene) => scene.World.Nodes().First(scene.IsMaster);
 
-    private static async Task StopAsync(Trial trial, NodeState master, EtcdCluster etcd, bool guardsQuorum)
+    private static async Task StopAsync(
+        Trial trial, NodeState master, EtcdCluster etcd, bool guardsQuorum, Func<Task>? beforeStart = null)
     {
         var (scene, machine) = (trial.Scene, master.Machine);
         var manifest = machine.Disk.ReadText(Manifest)!;
@@ -132,11 +138,33 @@ internal static class EtcdHazards
             trial.Changed += (changes, nodes) => CheckQuorum(scene, changes, nodes);
         trial.WhenStalled(async () =>
         {
+            if (beforeStart is not null)
+                await beforeStart();
             trial.Record("etcd-starts", $"A person starts {etcd.Id}-etcd on '{master.Name}' again.");
             if (!machine.Disk.Exists(Manifest))
                 machine.Disk.WriteText(Manifest, manifest, "0600");
             await machine.Units.Start(NodeUnits.InfraEtcd, CancellationToken.None);
         });
+    }
+
+    private static async Task HoldPortAsync(Trial trial, EtcdCluster etcd)
+    {
+        var (scene, master) = (trial.Scene, FirstMaster(trial.Scene));
+        var pid = master.Machine.NextPid();
+        IDisposable? holder = null;
+        await StopAsync(trial, master, etcd, guardsQuorum: true, beforeStart: ReleaseAsync);
+        holder = master.Machine.Ports.Bind("0.0.0.0", etcd.PeerPort, "socat", pid);
+        trial.Record("port-busy", $"socat takes port {etcd.PeerPort} of '{master.Name}'.");
+
+        async Task ReleaseAsync()
+        {
+            var conditions = (await scene.Terminal.StatusAsync())?.Conditions ?? [];
+            string[] facts = [master.Name, $"{etcd.PeerPort}", "socat", $"{pid}"];
+            if (!conditions.Any(one => one.IsFinding && facts.All(fact => Knowledge.Mentions(one.Cause, fact))))
+                scene.Break(Promise.Cause, $"`status` does not name the process that holds port {etcd.PeerPort} of '{master.Name}'.");
+
+            holder?.Dispose();
+        }
     }
 
     /// <summary>The run has had time to see the fault, so the fault excuses nothing.</summary>

@@ -131,7 +131,7 @@ internal static class Exercises
             Hazards =
             [
                 BadChange.OfWorker, HeldLock, EtcdHazards.AtLastChange, BadChange.OfMaster,
-                .. EtcdHazards.BetweenMasters,
+                .. EtcdHazards.BetweenMasters, .. EtcdHazards.BusyPort,
             ],
         },
         new("an upgrade that restarts etcd", [WorkflowIds.NodeUpgrade], Upgrade(""))

@@ -6,7 +6,10 @@ using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
 
 namespace Masterplan.Rehearsal.Nodes.Commands;
 
-/// <summary>The units of systemd-run, for the programs of a drill. They end with the machine's power, or with the rehearsal.</summary>
+/// <summary>
+/// The units of systemd-run, for the programs of a drill, and for a socat that holds a port.
+/// They end with the machine's power, or with the rehearsal.
+/// </summary>
 internal sealed partial class TransientUnits(SimulatedMachine machine)
 {
     private static readonly string[] Properties = """
@@ -100,6 +103,9 @@ internal sealed partial class TransientUnits(SimulatedMachine machine)
     [GeneratedRegex(@"^while sleep (\d+) && rm (\S+); do :; done$")]
     private static partial Regex Watch();
 
+    [GeneratedRegex(@"^TCP4?-LISTEN:(?<port>\d{1,5})(,bind=(?<host>[^,]+)|,[^,]+)*$")]
+    private static partial Regex Listen();
+
     private Transient? Find(string name) => _units.GetValueOrDefault(UnitManager.Full(name));
 
     private PrivateNetwork NetworkAt(string? path) => _units.Values.FirstOrDefault(unit => path == $"/proc/{unit.Pid}/ns/net")?.Network
@@ -138,6 +144,12 @@ internal sealed partial class TransientUnits(SimulatedMachine machine)
             return;
         }
 
+        if (command is ["socat", var address, _] && Listen().Match(address) is { Success: true } listen)
+        {
+            HoldPort(unit, listen.Groups["host"].Success ? listen.Groups["host"].Value : "0.0.0.0", int.Parse(listen.Groups["port"].Value));
+            return;
+        }
+
         var network = NetworkAt(unit["NetworkNamespacePath"]);
         var (program, version) = (Path.GetFileName(command[0]), Binaries.Check(machine, command[0]));
         if (program == "etcdutl")
@@ -152,6 +164,17 @@ internal sealed partial class TransientUnits(SimulatedMachine machine)
         var context = new ProcessContext(machine, program, command[1..], files, new ProcessLog(machine.World.Pace.Clock),
             program == "etcd" ? version : machine.Disk.ReadText(command[0])!);
         unit.OnStop = program == "etcd" ? network.StartEtcd(context) : network.StartApiServer(context);
+    }
+
+    private void HoldPort(Transient unit, string host, int port)
+    {
+        var listener = machine.Ports.Bind(host, port, "socat", unit.Pid);
+        var power = machine.Power.Register(() => _units.TryRemove(KeyValuePair.Create(unit.Name, unit)));
+        unit.OnStop = () =>
+        {
+            power.Unregister();
+            listener.Dispose();
+        };
     }
 
     /// <summary>The wait is in real time, as the signs of life are.</summary>
