@@ -21,4 +21,19 @@ public sealed class InterruptedRunTests
         await adding.KillAsync();
         (await stage.RunPlainAsync("status", "demo")).Output.ShouldContain("Interrupted");
     }
+
+    [Fact]
+    public async Task Status_beside_an_interrupted_run_says_why_it_compares_nothing()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        using var upgrade = stage.Start("upgrade", "demo", "--to", "v1.36.6");
+        await upgrade.NextAsync(line => line.IsCheckpoint);
+        await upgrade.KillAsync();
+
+        var status = await stage.RunPlainAsync("status", "demo");
+
+        status.Lines.Where(line => line.Text.StartsWith("Not known: ", StringComparison.Ordinal))
+            .ShouldHaveSingleItem(status.Output).Text.ShouldStartWith("Not known: Nothing is compared while run ");
+    }
 }

@@ -42,7 +42,7 @@ internal sealed record DriftReading
             var reason = $"Nothing is compared while run '{working.Id}' changes the cluster.";
             var nodes =
                 snapshot.Built.Select(node => new NodeInspection(node.Name, new(null, reason), new(null, reason)));
-            return new() { Cloud = new(null, reason), Objects = new(null, reason), Nodes = [.. nodes] };
+            return new() { Cloud = new(null, reason), Objects = new(null, reason), ApiSlices = new(null, reason), Nodes = [.. nodes] };
         }
 
         var pending = await PendingChanges.ReadAsync(scope);
