@@ -3,6 +3,7 @@ using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Host.Simulation.Actors;
 using Masterplan.Host.Simulation.Checks;
+using Masterplan.Rehearsal.Nodes.Processes;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Runtime.Authoring.State;
 
@@ -151,7 +152,7 @@ internal static class EtcdHazards
     {
         var (scene, master) = (trial.Scene, FirstMaster(trial.Scene));
         var pid = master.Machine.NextPid();
-        IDisposable? holder = null;
+        PortTable.Listener? holder = null;
         await StopAsync(trial, master, etcd, guardsQuorum: true, beforeStart: ReleaseAsync);
         holder = master.Machine.Ports.Bind("0.0.0.0", etcd.PeerPort, "socat", pid);
         trial.Record("port-busy", $"socat takes port {etcd.PeerPort} of '{master.Name}'.");
