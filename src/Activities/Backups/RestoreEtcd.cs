@@ -13,6 +13,9 @@ namespace Masterplan.Activities.Etcd.Backups;
     DisplayName = "Restore etcd")]
 public sealed class RestoreEtcd : ClusterActivity, IPreviewed
 {
+    private const string Outage =
+        "The API is unavailable until the masters have started again. Services can be unavailable until the restored pods run.";
+
     private static readonly string[] ControlPlane =
         [StaticPods.ControllerManager, StaticPods.Scheduler, StaticPods.ApiServer, StaticPods.Etcd];
 
@@ -42,6 +45,8 @@ public sealed class RestoreEtcd : ClusterActivity, IPreviewed
 
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
+        await scope.DescribeAsync(Outage);
+
         var masters = scope.NamedOrAll(Node, scope.Plan.Masters);
         foreach (var master in masters)
         {

@@ -15,6 +15,9 @@ namespace Masterplan.Activities.Cloud;
     DisplayName = "Check successor")]
 public sealed class CheckSuccessor : NodeActivity, IPreviewed
 {
+    /// <summary>The Service 'kubernetes' keeps a deleted API server until its lease has expired.</summary>
+    private const string ApiGap = "Requests to the API can fail for about half a minute after a running master is deleted.";
+
     [Input(
         DisplayName = "Is replaced",
         Description = "False skips the check, for a node that leaves for good.",
@@ -39,8 +42,16 @@ public sealed class CheckSuccessor : NodeActivity, IPreviewed
     }
 
     /// <summary>One obstacle is enough for a pool whose nodes all have the same.</summary>
-    Task IPreviewed.PreviewAsync(ClusterScope scope) =>
-        scope.Preview!.Obstacles.IsEmpty ? AttemptAsync(scope, NodeOf(scope)) : Task.CompletedTask;
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        var name = NodeOf(scope);
+        if (scope.Preview!.Obstacles.IsEmpty)
+            await AttemptAsync(scope, name);
+
+        var replacesMaster = scope.Context.Get(IsReplaced) && scope.Plan.FindNode(name) is { Role: NodeRole.Master };
+        if (replacesMaster && await CloudResources.InstancesAsync(scope, name) is [{ State: InstanceState.Running }, ..])
+            await scope.DescribeAsync(ApiGap);
+    }
 
     internal static async Task CheckAsync(ClusterScope scope, string name)
     {
