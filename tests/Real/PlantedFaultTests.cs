@@ -16,7 +16,8 @@ public sealed class PlantedFaultTests(RealCluster cluster) : RealTests(cluster)
         await BuildAndProveAsync();
 
         // The kubelet restarts the pod when its uid changes.
-        await OnEachAsync("master", $"sed -e 's/--profiling=/--no-such-flag=/; s/uid: \"/&0/' {ApiServer} >/run/bad; cp {ApiServer} /run/good");
+        const string Edit = "s/--profiling=/--no-such-flag=/; s/uid: \"/&0/";
+        await OnEachAsync("master", $"sed '{Edit}' {ApiServer} >/run/bad; cp {ApiServer} /run/good");
         await OnEachAsync("master", $"cp /run/bad {ApiServer}");
         await Wait.UntilAsync(() => Nodes("master").All(HasRefusedFlag), () => "An API server did not try the flag.");
         await OnEachAsync("master", $"cp /run/good {ApiServer}");
@@ -70,5 +71,6 @@ public sealed class PlantedFaultTests(RealCluster cluster) : RealTests(cluster)
     private IEnumerable<LinuxNode> Nodes(string role) =>
         Lab.Cloud.Nodes.Where(node => node.Machine.Name.Contains(role, StringComparison.Ordinal));
 
-    private Task<string[]> OnEachAsync(string role, string script) => Task.WhenAll(Nodes(role).Select(node => node.RunAsync("sh", "-ec", script)));
+    private Task<string[]> OnEachAsync(string role, string script) =>
+        Task.WhenAll(Nodes(role).Select(node => node.RunAsync("sh", "-ec", script)));
 }

@@ -4,10 +4,10 @@ using Masterplan.Real.Watching;
 
 namespace Masterplan.Real.Harness;
 
-/// <summary>The gaps that plans announce, each between the steps that cause and end it. A plan without the announcement has no gap.</summary>
+/// <summary>The gaps that a plan announces, each between the steps that cause and end it.</summary>
 internal static class Announcements
 {
-    /// <summary>From the deletion of the master until its successor is configured, which is after its address has left the Services.</summary>
+    /// <summary>From the deletion of the master until its successor serves.</summary>
     public static Gap[] OfMasterDeletion(JsonElement plan, EndedProgram run) => Announces(plan, "Requests to the API can fail")
         ? [new(run.TimeOf("Started", "DeleteInstance"), run.TimeOf("Completed", "MasterBack"), Route.Api)]
         : [];

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Masterplan.Activities.Tests;
 using Masterplan.Lab.Linux;
-using Masterplan.Lab.Tests;
 using Masterplan.Real.Watching;
 
 namespace Masterplan.Real.Harness;
@@ -102,7 +101,8 @@ public sealed class RealCluster : IAsyncLifetime
     {
         using var api = Lab.Cloud.OpenApi();
         var elasticIps = (await api.ElasticIps.ListAsync()).ToDictionary(ip => (int)ip.Healthcheck!.Port, ip => ip.Ip!);
-        var listed = await KubectlAsync("get", "services", "-A", "-o", "jsonpath={range .items[*]}{.metadata.name}={.spec.clusterIP} {end}");
+        const string Pairs = "jsonpath={range .items[*]}{.metadata.name}={.spec.clusterIP} {end}";
+        var listed = await KubectlAsync("get", "services", "-A", "-o", Pairs);
         var services = listed.Trim().Split(' ').Select(pair => pair.Split('=')).ToDictionary(pair => pair[0], pair => pair[1]);
         return new(elasticIps[80], elasticIps[6443], services["kubernetes"], services["hello"], services["kube-dns"]);
     }
