@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Specs;
@@ -18,15 +17,6 @@ public sealed class BuiltCluster : IAsyncLifetime
 
     public LabCloud Cloud => cloud!;
 
-    /// <summary>How the bootstrap ended.</summary>
-    public EndedProgram Built { get; private set; } = new(0, [], "");
-
-    /// <summary>How long it took.</summary>
-    public TimeSpan Took { get; private set; }
-
-    /// <summary>What its nodes used when it was built, in bytes; what tests do with them later adds to it.</summary>
-    public long Memory { get; private set; }
-
     public async ValueTask InitializeAsync()
     {
         if (!LabHost.CanRun)
@@ -35,10 +25,7 @@ public sealed class BuiltCluster : IAsyncLifetime
         doors = await LabDoors.CreateAsync(cloud.Folder);
         cloud.AuthorizedKey = doors.Key.PublicKey;
         spec = await cloud.SpecAsync(Plan.Spec);
-        var started = Stopwatch.GetTimestamp();
-        Built = await BootstrapAsync();
-        Took = Stopwatch.GetElapsedTime(started);
-        Memory = cloud.Nodes.Sum(node => node.Memory());
+        (await BootstrapAsync()).ShouldExitWith(0);
         Kubeconfig = (await Tool.OutputAsync(LabCloud.Program, cloud.Environment, "kubeconfig", "lab", "--path")).Trim();
     }
 

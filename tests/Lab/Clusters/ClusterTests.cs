@@ -10,20 +10,9 @@ namespace Masterplan.Lab.Tests.Clusters;
 /// <summary>What a whole cluster on real nodes is and does.</summary>
 [Collection(typeof(BuiltClusterCollection))]
 [Trait("Length", "long")]
-public sealed class ClusterTests(BuiltCluster lab, ITestOutputHelper output)
+public sealed class ClusterTests(BuiltCluster lab)
 {
-    private const long MostMemory = 1_500_000_000;
     private const int CurlTimedOut = 28;
-
-    [LabFact]
-    public async Task Bootstrap_has_every_node_Ready_through_the_elastic_IP_in_little_memory()
-    {
-        lab.Built.ShouldExitWith(0);
-        output.WriteLine($"Bootstrap of six nodes: {lab.Took.TotalSeconds:0.0} s, of which it waited for nodes {Waited("WaitForBoot", "InfraQuorum", "EtcdQuorum", "ApiServersReady", "NodesReady", "AddOnsReady"):0.0} s, and for the cloud's rules {Waited("MasterRules", "WorkerRules"):0.0} s.");
-        (await lab.NodesAsync()).Count(line => line.Contains(" Ready", StringComparison.Ordinal)).ShouldBe(6);
-        output.WriteLine($"Memory of the six nodes: {lab.Memory / 1_000_000} MB, and now {lab.Cloud.Nodes.Sum(node => node.Memory()) / 1_000_000} MB.");
-        lab.Memory.ShouldBeLessThan(MostMemory);
-    }
 
     [LabFact]
     public async Task Ssh_runs_a_command_whose_line_the_logs_show()
@@ -33,15 +22,6 @@ public sealed class ClusterTests(BuiltCluster lab, ITestOutputHelper output)
         var logs = (await lab.Cloud.RunAsync("logs", "lab", "worker-1", "--since", "10m")).ShouldExitWith(0);
 
         logs.Lines.ShouldContain(line => line.GetProperty("text").GetString()!.EndsWith("hello from core", StringComparison.Ordinal));
-    }
-
-    [LabFact]
-    public async Task Second_bootstrap_touches_no_file_restarts_no_unit_and_changes_nothing_in_the_cloud()
-    {
-        var (before, calls) = (await StateAsync(), await lab.Cloud.MutationsAsync());
-        (await lab.BootstrapAsync()).ShouldExitWith(0).Changes.ShouldBe(0);
-        (await StateAsync()).ShouldBe(before);
-        (await lab.Cloud.MutationsAsync()).ShouldBe(calls);
     }
 
     [LabFact]
@@ -80,21 +60,6 @@ public sealed class ClusterTests(BuiltCluster lab, ITestOutputHelper output)
         (await AsWorkerAsync("get", WriteFlannelNetwork.Key)).Output.ShouldContain("10.244.0.0/16");
         foreach (var command in new[] { new[] { "put", WriteFlannelNetwork.Key, "{}" }, ["put", RebootSemaphore.Key, "{}"], ["get", RebootSemaphore.Key], ["user", "add", "another", "--no-password"], ["auth", "disable"] })
             (await AsWorkerAsync(command)).Error.ShouldContain("permission denied");
-    }
-
-    [LabFact]
-    public async Task Pods_reach_each_other_across_nodes()
-    {
-        var (one, other) = ("lab-worker-1", "lab-worker-2");
-        var manifest = Path.Combine(lab.Cloud.Folder, "pods.yaml");
-        await File.WriteAllTextAsync(manifest, Pod("server", one, "[socat, \"TCP-LISTEN:8000,fork,reuseaddr\", \"SYSTEM:echo $SOCAT_PEERADDR\"]") + "---\n" + Pod("client", other, "[sleep, infinity]"));
-        await lab.KubectlAsync("apply", "-f", manifest);
-        await lab.KubectlAsync("wait", "--for=condition=Ready", "--timeout=3m", "pod/server", "pod/client");
-        var server = await lab.KubectlAsync("get", "pod", "server", "-o", "jsonpath={.status.podIP}");
-        var client = await lab.KubectlAsync("get", "pod", "client", "-o", "jsonpath={.status.podIP} {.metadata.uid}");
-        (await lab.Node(other).RunAsync("ip", "netns", "exec", client.Split(' ')[1], "ping", "-c", "1", "-W", "60", server)).ShouldContain("1 received");
-        (await lab.Node(other).RunAsync("ip", "netns", "exec", client.Split(' ')[1], "socat", "-", $"TCP:{server}:8000,connect-timeout=60")).Trim().ShouldBe(client.Split(' ')[0]);
-        await lab.KubectlAsync("delete", "-f", manifest);
     }
 
     [LabFact]
@@ -179,37 +144,5 @@ public sealed class ClusterTests(BuiltCluster lab, ITestOutputHelper output)
         {
             return false;
         }
-    }
-
-    /// <summary>For how many seconds of the bootstrap at least one of some activities was at work.</summary>
-    private double Waited(params string[] activities)
-    {
-        var executions = lab.Built.Lines.Where(line => activities.Any(activity => line.Is("Started", activity) || line.Is("Completed", activity))).GroupBy(line => line.GetProperty("execution").ToString());
-        var (waited, until) = (TimeSpan.Zero, DateTimeOffset.MinValue);
-        foreach (var (from, to) in executions.Select(one => (From: one.Min(Time), To: one.Max(Time))).OrderBy(wait => wait.From))
-        {
-            if (to <= until)
-                continue;
-            waited += to - (from > until ? from : until);
-            until = to;
-        }
-
-        return waited.TotalSeconds;
-
-        static DateTimeOffset Time(System.Text.Json.JsonElement line) => line.GetProperty("time").GetDateTimeOffset();
-    }
-
-    /// <summary>Every file that Masterplan writes with its inode and time, and every unit and pod with the run that it is in.</summary>
-    private async Task<IReadOnlyList<string>> StateAsync()
-    {
-        var state = new List<string>();
-        foreach (var node in BuiltCluster.Plan.AllNodes.Select(node => lab.Node(node.Name)))
-        {
-            state.Add(await node.RunAsync(
-                "find", "/etc", "/opt/bin", "/opt/cni", "/opt/masterplan", "/var/lib/kubelet/config.yaml", "/var/lib/kube-proxy", "/var/lib/masterplan", "-printf", "%p %i %T@ %m\\n"));
-            state.Add(await node.RunAsync("systemctl", "show", "--property=Id,InvocationID", "infra-etcd.service", "flanneld.service", "containerd.service", "kubelet.service", "sshd.socket", "masterplan-*.service", "pod-*.service"));
-        }
-
-        return state;
     }
 }

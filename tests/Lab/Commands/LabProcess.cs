@@ -28,9 +28,6 @@ internal sealed class LabProcess : IAsyncDisposable
     public static LabProcess Start(string name, int masters, int workers) =>
         new(name, Start([Lab, "up", name, $"{masters}", $"{workers}", "--stand-ins"]));
 
-    /// <summary>Starts to build the cluster of a spec file.</summary>
-    public static LabProcess Start(string name, string spec) => new(name, Start([Lab, "up", name, spec, "--stand-ins"]));
-
     /// <summary>Starts a test, which has a lab of its own.</summary>
     public static LabProcess StartTest(string name, string method) => new(name, Start([.. Switch.OwnProgram, "-method", method, "-noColor"]));
 
@@ -70,9 +67,9 @@ internal sealed class LabProcess : IAsyncDisposable
         process.Dispose();
     }
 
-    /// <summary>Starts a program that creates a network of its own.</summary>
+    /// <summary>Starts a program that creates a network of its own, and takes no tests from the queue of this runner.</summary>
     private static Process Start(string[] command) =>
-        Tool.Start(command[0], command[1..], new Dictionary<string, string> { [Switch.Variable] = "" });
+        Tool.Start(command[0], command[1..], new Dictionary<string, string> { [Switch.Variable] = "", ["TEST_QUEUE"] = "" });
 
     private Task UntilAsync(string what, Func<bool> holds, int seconds) => LabCluster.UntilAsync(
         $"lab '{Name}' {what}",
