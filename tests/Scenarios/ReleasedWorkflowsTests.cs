@@ -7,7 +7,7 @@ namespace Masterplan.Scenarios;
 public sealed class ReleasedWorkflowsTests
 {
     private const string First = "a1644880";
-    private const string Newest = "daf683ad";
+    private const string Newest = "5ae7fb0b";
     private const string ConfigMap = "apiVersion: v1\nkind: ConfigMap\nmetadata: { name: later, namespace: default }\n";
     private static readonly string[] Children = ["etcd-backup", "master-configure", "worker-configure", "worker-replace", "webhook"];
 
