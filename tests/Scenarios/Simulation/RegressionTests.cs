@@ -34,7 +34,7 @@ public sealed class RegressionTests
 
     [Theory]
     [Trait("Needs", "time")]
-    [InlineData(1, "upgrade cancel@10", "upgrade was cancelled | upgrade has succeeded")]
+    [InlineData(1, "upgrade cancel@15", "upgrade was cancelled | upgrade has succeeded")]
     [InlineData(3, "backup; masters-lost#2 cancel@9; masters-lost#1 cancel@20",
         "was cancelled | was cancelled | recovery has succeeded")]
     [InlineData(3, "master-replace#1; master-remove; spec-flag; spec-masters",
@@ -50,7 +50,7 @@ public sealed class RegressionTests
 
     [Theory]
     [Trait("Length", "long")]
-    [InlineData(3, "upgrade cancel@10", "upgrade was cancelled | upgrade has succeeded")]
+    [InlineData(3, "upgrade cancel@15", "upgrade was cancelled | upgrade has succeeded")]
     [InlineData(3, "master-remove cancel@11", "remove was cancelled | The operator")]
     [InlineData(5, "renew cancel@7; master-remove cancel@8",
         "renewal was cancelled | remove was cancelled")]
