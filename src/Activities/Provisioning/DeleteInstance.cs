@@ -87,7 +87,7 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
 #else
         var workflow = scope.Context.WorkflowExecutionContext.DefinitionId;
 #endif
-        if (scope.Context.Get(ForTeardown) || workflow is WorkflowIds.Teardown or WorkflowIds.RecoveryQuorum)
+        if (scope.Context.Get(ForTeardown) || QuorumExceptions.Includes(workflow))
             return true;
 
         var reach = (await scope.FootprintAsync()).Reach;

@@ -222,7 +222,7 @@ internal static class Exercises
             PrepareAsync = Command("backup NAME"),
             Hazards = [LateApiServer],
         },
-        new("a lost quorum", [WorkflowIds.Recovery, "recovery-quorum"], Loss(masters: 2))
+        new("a lost quorum", [WorkflowIds.Recovery, WorkflowIds.RecoveryQuorum], Loss(masters: 2))
         {
             Masters = 3,
             PrepareAsync = Command("backup NAME"),
