@@ -72,12 +72,12 @@ public sealed class MasterDeletionTests
         var old = await InstanceAsync(stage, "demo-master-1");
         var spec = stage.Write($"masters: {{count: 3, diskGib: 77}}\nworkers: {{count: 1}}\n{NoAddOns}\n");
         using var run = stage.Start(command, "demo", "--spec", spec, "--yes");
-        await stage.UntilAsync(async () => (await stage.ApiClusterAsync()).Objects
-            .Find("nodes", "", "demo-master-1")?["spec"]?["unschedulable"] is not null);
+        await UntilStartedAsync(run, "Turn.LastDrain");
         await stage.HangAsync(Other);
 
-        await Task.Delay(TimeSpan.FromMinutes(5), stage.Clock, Token);
+        var waiting = await UntilRefusedAsync(run);
 
+        waiting.ShouldContain(Other);
         (await InstanceAsync(stage, "demo-master-1")).ShouldBe(old);
         await RebootAsync(stage, Other);
         (await run.EndAsync()).ShouldSucceed();
