@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
-using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 using Masterplan.Lab.Faults;
@@ -11,7 +10,7 @@ namespace Masterplan.Lab.Commands;
 /// <summary>The commands of `./lab`, which keeps clusters of real Linux nodes running.</summary>
 internal static class LabCommand
 {
-    private const string Usage = """
+    public const string Usage = """
         ./lab bootstrap NAME [MASTERS WORKERS | SPEC]
                                                  builds the cluster NAME on fresh Linux nodes, and leaves it up; downloads Kubernetes first
             … --artifacts FOLDER                 takes it from a folder instead
@@ -62,13 +61,7 @@ internal static class LabCommand
                 ["up", var name, .. var size, "--artifacts", var folder] => await UpAsync(name, size, new(folder)),
                 ["up", var name, .. var size, "--stand-ins"] => await UpAsync(name, size, null),
                 ["up", var name, .. var size] => await UpAsync(name, size, Downloaded),
-                ["artifacts", "list", .. var version] when PlanOf(version) is { } plan =>
-                    Print([.. Artifacts.Binaries(plan), .. Artifacts.Images(plan)], 0),
-                ["artifacts", "check", var folder, .. var version] when PlanOf(version, new(folder)) is { } plan
-                    && new Artifacts(folder).Demanded(plan) is var missing =>
-                    Print(missing, missing.Count == 0 ? 0 : 1),
-                ["artifacts", "fetch", var folder, .. var version] => await FetchAsync(new(folder), PlanOf(version)),
-                ["artifacts", "pack", var folder] => await PackAsync(new(folder)),
+                ["artifacts", .. var rest] => await ArtifactsCommand.RunAsync(rest),
                 ["list"] => List(),
                 ["run", var name, .. var rest] => RunProgram(name, rest),
                 ["kubectl", var name, .. var rest] => await KubectlAsync(name, rest),
@@ -88,40 +81,14 @@ internal static class LabCommand
         }
     }
 
-    private static ClusterPlan PlanOf(string[] versionOrSpec, Artifacts? artifacts = null)
-    {
-        var text = versionOrSpec is [var version] && KubernetesVersion.TryParse(version, out _)
-            ? SpecAt(version, artifacts)
-            : SpecOf(versionOrSpec, artifacts);
-        var name = YamlObjects.Parse(text ?? throw new LabException(Usage)) is [var spec, ..] ? spec["name"]?.ToString() : null;
-        return new(LabSpec.Read(text, name ?? "lab"));
-    }
-
-    private static string SpecAt(string version, Artifacts? artifacts) =>
-        artifacts?.Packed.Spec is null ? $"kubernetes: {{ version: {version} }}" : PackedFolder.SpecAt(version);
-
-    private static async Task<int> PackAsync(Artifacts artifacts)
-    {
-        await artifacts.Packed.FillAsync(Console.Out);
-        Console.Write($"'{artifacts.Folder}' has these parts:\n{artifacts.Packed.Parts}");
-        return 0;
-    }
-
-    private static async Task<int> FetchAsync(Artifacts artifacts, ClusterPlan plan)
-    {
-        using var http = new HttpClient { Timeout = Timeout.InfiniteTimeSpan };
-        await artifacts.FetchAsync(Artifacts.WithAutoscaler(plan), http);
-        return 0;
-    }
-
     /// <summary>Runs in a process of its own, which is the lab: its API, its mirror, its nodes.</summary>
     private static async Task<int> UpAsync(string name, string[] size, Artifacts? artifacts)
     {
-        if (SpecOf(size, artifacts) is not { } text)
+        if (SpecArguments.TextOf(size, artifacts) is not { } text)
             return Say(Usage, 2);
         var plan = new ClusterPlan(LabSpec.Read(text, name));
         if (artifacts == Downloaded)
-            await FetchAsync(artifacts, plan);
+            await ArtifactsCommand.FetchAsync(artifacts, plan);
         if (!Switch.IsInside)
         {
             if (artifacts is not null)
@@ -154,20 +121,6 @@ internal static class LabCommand
 
         await Switch.RemoveAsync();
         return 0;
-    }
-
-    private static string? SpecOf(string[] size, Artifacts? artifacts) => size switch
-    {
-        [] => artifacts?.Packed.Spec ?? "",
-        [var file] => ReadSpec(file),
-        [var masters, var workers] => $"{artifacts?.Packed.Spec}masters: {{ count: {masters} }}\nworkers: {{ count: {workers} }}",
-        _ => null,
-    };
-
-    private static string ReadSpec(string file)
-    {
-        var path = Path.GetFullPath(file, Environment.GetEnvironmentVariable("LAB_FOLDER") ?? Environment.CurrentDirectory);
-        return File.Exists(path) ? File.ReadAllText(path) : throw new LabException($"There is no spec '{path}'.");
     }
 
     private static async Task<int> BootstrapAsync(LabCloud cloud, ClusterPlan plan, CancellationToken end)
@@ -345,14 +298,7 @@ internal static class LabCommand
         await Tool.TryAsync("kill", "-KILL", process);
     }
 
-    private static int Print(IReadOnlyList<string> lines, int code)
-    {
-        foreach (var line in lines)
-            Console.WriteLine(line);
-        return code;
-    }
-
-    private static int Say(string text, int code)
+    public static int Say(string text, int code)
     {
         Console.Error.WriteLine(text);
         return code;
