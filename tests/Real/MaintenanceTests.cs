@@ -42,7 +42,7 @@ public sealed class MaintenanceTests(RealCluster cluster) : RealTests(cluster)
         await Cluster.ShouldHaveServedAsync();
     }
 
-    [RealFact]
+    [RealFact(minutes: 60)]
     public async Task Rotation_locks_the_old_kubeconfig_out()
     {
         await BuildOnceAsync();

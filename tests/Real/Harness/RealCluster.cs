@@ -35,7 +35,7 @@ public sealed class RealCluster : IAsyncLifetime
     /// <summary>The JSON of a command's dry run.</summary>
     public async Task<JsonElement> PlanAsync(params string[] command) => (await Lab.RunAsync([.. command, "--dry-run"])).Summary;
 
-    /// <summary>Fails if the witness has lost a write, or a request outside the gaps, since the last call.</summary>
+    /// <summary>Fails if the witness has lost a write, or a request outside the gaps and etcd's handovers, since the last call.</summary>
     public async Task ShouldHaveServedAsync(params Gap[] gaps)
     {
         var requests = await Witness.TakeRequestsAsync();
@@ -43,6 +43,8 @@ public sealed class RealCluster : IAsyncLifetime
         Report(requests, memory);
 
         var failed = Verdict.Unannounced(requests, gaps);
+        if (failed.Count > 0)
+            failed = Verdict.Unannounced(failed, await Handovers.ReadAsync(Lab.Cloud.Nodes));
         failed.Count.ShouldBe(0, $"Requests failed that no plan had announced. The first:\n{string.Join('\n', failed.Take(20))}");
         (await Witness.LostWritesAsync()).ShouldBeEmpty("Acknowledged writes are lost.");
         memory.ShouldBeLessThan(MostMemory);

@@ -24,6 +24,6 @@ public abstract class RealTests(RealCluster cluster) : IClassFixture<RealCluster
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class RealFactAttribute : FactAttribute
 {
-    public RealFactAttribute([CallerFilePath] string? sourceFilePath = null, [CallerLineNumber] int sourceLineNumber = -1)
-        : base(sourceFilePath, sourceLineNumber) => Timeout = (int)TimeSpan.FromMinutes(19).TotalMilliseconds;
+    public RealFactAttribute(int minutes = 19, [CallerFilePath] string? sourceFilePath = null, [CallerLineNumber] int sourceLineNumber = -1)
+        : base(sourceFilePath, sourceLineNumber) => Timeout = (int)TimeSpan.FromMinutes(minutes).TotalMilliseconds;
 }

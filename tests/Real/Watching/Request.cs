@@ -10,11 +10,15 @@ public sealed record Request(Route Route, string From, DateTimeOffset Began, Dat
         $"{Route} from {From}, {Began:HH:mm:ss.fff} to {Ended:HH:mm:ss.fff}: {Error ?? "answered"}";
 }
 
-/// <summary>The time between two events in which a plan has announced that requests on some routes may fail.</summary>
+/// <summary>The time between two events in which requests on some routes may fail.</summary>
 public sealed record Gap(DateTimeOffset From, DateTimeOffset Until, params Route[] Routes)
 {
+    /// <summary>A request's error must contain one of these.</summary>
+    public string[] Causes { get; init; } = [""];
+
     public bool Covers(Request request) =>
-        Routes.Contains(request.Route) && request.Ended >= From && request.Began <= Until;
+        Routes.Contains(request.Route) && request.Ended >= From && request.Began <= Until
+        && Causes.Any(cause => $"{request.Error}".Contains(cause, StringComparison.Ordinal));
 }
 
 /// <summary>An object whose creation the API has acknowledged.</summary>

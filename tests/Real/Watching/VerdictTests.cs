@@ -18,6 +18,26 @@ public sealed class VerdictTests
         Verdict.Unannounced([request], [new(At(10), At(20), Route.Api)]).Any().ShouldBe(counts);
     }
 
+    [Theory]
+    [InlineData(11, 18, "status 500: etcdserver: request timed out", false)]
+    [InlineData(8, 15, "status 500: etcdserver: request timed out", false)]
+    [InlineData(11, 12, "Connection refused", true)]
+    [InlineData(2, 9, "status 500: etcdserver: request timed out", true)]
+    [InlineData(13, 20, "status 500: etcdserver: request timed out", true)]
+    public void A_handover_of_etcd_excuses_only_its_own_errors_until_the_next_command(int began, int ended, string error, bool counts)
+    {
+        const string Journal = """
+            1970-01-01T00:00:01.000000+00:00 master-1 sudo[1]: core : COMMAND=/opt/bin/etcdctl endpoint status
+            1970-01-01T00:00:10.000000+00:00 master-1 sudo[2]: core : COMMAND=/opt/bin/etcdctl move-leader 5c673e15
+            1970-01-01T00:00:10.100000+00:00 master-1 sudo[2]: pam_unix(sudo:session): session opened
+            1970-01-01T00:00:12.000000+00:00 master-1 sudo[3]: core : COMMAND=/bin/sh -s
+            1970-01-01T00:00:30.000000+00:00 master-1 sudo[4]: core : COMMAND=/opt/bin/crictl ps
+            """;
+        var request = new Request(Route.Api, "the writer", At(began), At(ended), error);
+
+        Verdict.Unannounced([request], [.. Handovers.In(Journal)]).Any().ShouldBe(counts);
+    }
+
     /// <summary>Write N begins at 10 N, and takes a second. The backup begins at 15, and the restore ends at 55.</summary>
     [Theory]
     [InlineData("0 1 2 6", "")]
