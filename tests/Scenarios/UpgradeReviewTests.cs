@@ -23,7 +23,7 @@ public sealed class UpgradeReviewTests
             await units.StartAll(["containerd", "kubelet"], stopsFirst: false, default);
         });
 
-        await Task.Run(() => new Aim(Simulating.Setup(), seed: 1, given: null).PlayAsync(exercise, [Hazard.Of(_ => { })]));
+        await Simulating.PlayAsync(exercise, Hazard.Of(_ => { }), Simulating.Setup());
 
         obstacles[0].ShouldBeEmpty();
         obstacles[1].ShouldContain(obstacle => obstacle.StartsWith("containerd on"));

@@ -43,7 +43,7 @@ internal sealed class Life
     public static Task<Outcome> PlayAsync(History history, SimulationSetup setup) =>
         PlayAsync(history, setup, life => life.LiveAsync());
 
-    /// <summary>The script takes the place of the history's episodes. It begins without a cluster.</summary>
+    /// <summary>The script takes the place of the history's episodes. It begins without a cluster, unless one is prepared.</summary>
     public static async Task<Outcome> PlayAsync(
         History history, SimulationSetup setup, Func<Life, Task> script)
     {
@@ -61,6 +61,14 @@ internal sealed class Life
             };
         });
     }
+
+    /// <summary>Plays only the bootstrap, and saves the scene in this folder.</summary>
+    public static Task<Outcome> PrepareAsync(History history, SimulationSetup setup, string folder) =>
+        PlayAsync(history, setup, async life =>
+        {
+            await life.PlayEventsAsync(history.First);
+            await life._scene.SaveAsync(folder);
+        });
 
     /// <summary>
     /// Starts a host with the user's workflows, and plays nothing. Null if it accepts them.
@@ -111,7 +119,7 @@ internal sealed class Life
     private async Task LiveAsync()
     {
         var history = _scene.History;
-        await PlayAsync(history.First);
+        await PlayAsync(_scene.Setup.Prepared is null ? history.First : history.First with { Lead = null });
         foreach (var episode in history.Episodes)
         {
             await RestAsync(episode.At);
@@ -150,6 +158,13 @@ internal sealed class Life
 
     private async Task PlayAsync(Episode episode)
     {
+        await PlayEventsAsync(episode);
+        if (!_scene.Workloads.IsInstalled && !_scene.IsEnding)
+            _scene.Workloads.Install(new(_scene.History.Seed));
+    }
+
+    private async Task PlayEventsAsync(Episode episode)
+    {
         var first = _played.Count;
         foreach (var strike in episode.Strikes.Where(strike => strike.Step == PlannedEvent.Before))
             await HappenAsync(strike);
@@ -170,8 +185,6 @@ internal sealed class Life
 
         await _pacer.FinishWorkAsync();
         await SettleAsync([.. _played.Skip(first).Select(played => played.Kind)]);
-        if (!_scene.Workloads.IsInstalled && !_scene.IsEnding)
-            _scene.Workloads.Install(new(_scene.History.Seed));
     }
 
     /// <summary>People repeat their commands, but no further machine fails for this.</summary>

@@ -13,6 +13,7 @@ namespace Masterplan.Host.Simulation;
 /// </summary>
 internal sealed class Scene : IAsyncDisposable
 {
+    private static readonly TimeSpan LongestStart = TimeSpan.FromMinutes(10);
     private readonly ScratchFolder _folder = new();
     private readonly Random _seeds;
     private readonly VirtualProcess _worldProcess;
@@ -22,7 +23,9 @@ internal sealed class Scene : IAsyncDisposable
     public Scene(History history, SimulationSetup setup, VirtualClock clock, MemoryNetwork network)
     {
         (History, Setup, Clock, Network) = (history, setup, clock, network);
-        _seeds = new(history.Seed);
+
+        // The ids of a prepared cluster must not be drawn again.
+        _seeds = new(setup.Prepared is null ? history.Seed : History.Scramble(history.Seed));
         _worldProcess = NewProcess();
         Plan = new(history.Spec);
         Story = new(this);
@@ -103,19 +106,15 @@ internal sealed class Scene : IAsyncDisposable
 
     public DateTimeOffset Now => Clock.GetUtcNow();
 
-    public async Task OpenAsync()
+    public Task OpenAsync() => Setup.Prepared is { } folder ? OpenSavedAsync(folder) : OpenEmptyAsync();
+
+    /// <summary>Ends the host and the world, and copies them into this folder.</summary>
+    public async Task SaveAsync(string folder)
     {
-        var options = new RehearsalOptions
-        {
-            DataFolder = Path.Combine(Folder, "world"), Seed = History.Seed, HasLargeQuotas = true,
-        };
-        _rehearsal = await RunningRehearsal.StartAsync(_worldProcess, options);
-        World = new(_rehearsal);
-        Internet.Open();
-        Setup.CancellationToken.ThrowIfCancellationRequested();
-        await Host.StartAsync();
-        Setup.CancellationToken.ThrowIfCancellationRequested();
-        await Portal.CreateForeignAsync();
+        await Host.KillAsync();
+        await StopWorldAsync();
+        ScratchFolder.Copy(Folder, folder);
+        new SavedScene(Now, [.. Portal.Foreign.Select(one => one.Id)], Internet.Copies.Bucket.Objects).Write(folder);
     }
 
     public VirtualProcess NewProcess()
@@ -145,10 +144,57 @@ internal sealed class Scene : IAsyncDisposable
         foreach (var process in _processes.Skip(1))
             await process.KillAsync();
         Portal.Dispose();
-        if (_rehearsal is not null)
-            await _rehearsal.DisposeAsync();
+        await StopWorldAsync();
         await _worldProcess.KillAsync();
         _folder.Dispose();
+    }
+
+    private async Task OpenEmptyAsync()
+    {
+        await StartWorldAsync();
+        await Host.StartAsync();
+        Setup.CancellationToken.ThrowIfCancellationRequested();
+        await Portal.CreateForeignAsync();
+    }
+
+    private async Task OpenSavedAsync(string folder)
+    {
+        var saved = SavedScene.Read(folder);
+        ScratchFolder.Copy(folder, Folder);
+        Clock.Sleep(saved.Time - Now);
+        await StartWorldAsync();
+        Portal.RememberForeign(World.Resources().Where(one => saved.Foreign.Contains(one.Id)));
+        foreach (var (path, content) in saved.Bucket)
+            Internet.Copies.Bucket.Upload(path, content);
+
+        while (World.Writable is null || !World.Nodes().All(IsWell))
+        {
+            if (Now - saved.Time > LongestStart)
+                throw new TimeoutException($"The prepared cluster in '{folder}' does not start.");
+            await Task.Delay(TimeSpan.FromSeconds(1), Clock);
+        }
+
+        await Host.StartAsync();
+        await Host.AddUserWorkflowsAsync();
+    }
+
+    private async Task StartWorldAsync()
+    {
+        var options = new RehearsalOptions
+        {
+            DataFolder = Path.Combine(Folder, "world"), Seed = History.Seed, HasLargeQuotas = true,
+        };
+        _rehearsal = await RunningRehearsal.StartAsync(_worldProcess, options);
+        World = new(_rehearsal);
+        Internet.Open();
+        Setup.CancellationToken.ThrowIfCancellationRequested();
+    }
+
+    private async Task StopWorldAsync()
+    {
+        if (_rehearsal is not null)
+            await _rehearsal.DisposeAsync();
+        _rehearsal = null;
     }
 }
 
@@ -164,6 +210,9 @@ internal sealed record SimulationSetup(CommandLine Program, IReadOnlyList<Workfl
 
     /// <summary>Tests plant faults in the host's services.</summary>
     public Action<IServiceCollection> Plant { get; init; } = _ => { };
+
+    /// <summary>Tests skip the bootstrap, and begin with what <see cref="Life.PrepareAsync"/> has left in this folder.</summary>
+    public string? Prepared { get; init; }
 
     /// <summary>A trial that has broken no promise by then is given up.</summary>
     public DateTimeOffset EndsAt { get; init; } = DateTimeOffset.MaxValue;

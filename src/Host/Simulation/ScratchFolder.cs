@@ -8,6 +8,21 @@ internal sealed class ScratchFolder : IDisposable
 
     public string Path { get; } = Directory.CreateTempSubdirectory("masterplan-simulation-").FullName;
 
+    /// <summary>Keeps links and permissions. The target must exist.</summary>
+    public static void Copy(string from, string to)
+    {
+        foreach (var entry in new DirectoryInfo(from).EnumerateFileSystemInfos())
+        {
+            var target = System.IO.Path.Combine(to, entry.Name);
+            if (entry.LinkTarget is { } link)
+                File.CreateSymbolicLink(target, link);
+            else if (entry is FileInfo file)
+                file.CopyTo(target);
+            else
+                Copy(entry.FullName, Directory.CreateDirectory(target, entry.UnixFileMode).FullName);
+        }
+    }
+
     public void Dispose()
     {
         Directory.Delete(Path, recursive: true);

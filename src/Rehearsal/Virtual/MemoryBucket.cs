@@ -42,6 +42,12 @@ public sealed class MemoryBucket
         return Task.CompletedTask;
     }
 
+    public void Upload(string path, byte[] content)
+    {
+        Store(path, content);
+        Written?.Invoke(path);
+    }
+
     /// <summary>Null deletes the object.</summary>
     public void Store(string path, byte[]? content)
     {
@@ -81,9 +87,8 @@ public sealed class MemoryBucket
             return;
         }
 
-        Store(path, content.ToArray());
-        context.Response.Headers.ETag = TagOf(Objects[path]);
-        Written?.Invoke(path);
+        context.Response.Headers.ETag = TagOf(content.ToArray());
+        Upload(path, content.ToArray());
     }
 
     private static Task RefuseAsync(HttpContext context, int status, string code)

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using Masterplan.Host.Simulation;
 using Masterplan.Rehearsals.Harness;
 
 [assembly: AssemblyFixture(typeof(PreparedClusters))]
@@ -11,21 +12,7 @@ namespace Masterplan.Rehearsals.Harness;
 /// <summary>The folders of a stage after a bootstrap, the time that it took, and the last seed that it used for ids.</summary>
 internal sealed record PreparedCluster(string Folder, TimeSpan Age, int LastSeed)
 {
-    public static void Copy(string from, string to)
-    {
-        foreach (var entry in new DirectoryInfo(from).EnumerateFileSystemInfos())
-        {
-            var target = Path.Combine(to, entry.Name);
-            if (entry.LinkTarget is { } link)
-                File.CreateSymbolicLink(target, link);
-            else if (entry is FileInfo file)
-                file.CopyTo(target);
-            else
-                Copy(entry.FullName, Directory.CreateDirectory(target, entry.UnixFileMode).FullName);
-        }
-    }
-
-    public void CopyTo(string folder) => Copy(Folder, folder);
+    public void CopyTo(string folder) => ScratchFolder.Copy(Folder, folder);
 }
 
 /// <summary>

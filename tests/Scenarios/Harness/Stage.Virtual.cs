@@ -1,3 +1,4 @@
+using Masterplan.Host.Simulation;
 using Masterplan.Rehearsal;
 using Masterplan.Rehearsal.Kubernetes.Api;
 using Masterplan.Rehearsal.Nodes;
@@ -88,7 +89,7 @@ public sealed partial class Stage
             await using var stage = new Stage();
             await stage.BuildAsync(specFile);
             await stage.StopRehearsalAsync();
-            PreparedCluster.Copy(stage.root, folder);
+            ScratchFolder.Copy(stage.root, folder);
             return new(folder, stage.Clock.GetUtcNow() - Beginning, stage._lastSeed);
         }
     }

@@ -23,9 +23,8 @@ public sealed class AimTests
     {
         var exercise = Exercises.All.Single(one => one.Name == name);
         var setup = Simulating.Setup([.. exercise.Workflows.Select(Simulating.Shipped)]);
-        var aim = new Aim(setup, seed: 1, given: null);
 
-        var outcome = await Task.Run(() => aim.PlayAsync(exercise, [Hazard.None]));
+        var outcome = await Simulating.PlayAsync(exercise, Hazard.None, setup);
 
         outcome.Violation.ShouldBeNull(outcome.Told());
         outcome.Told().ShouldNotContain("cannot happen", customMessage: outcome.Told());

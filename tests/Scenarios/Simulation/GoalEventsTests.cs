@@ -8,7 +8,7 @@ public sealed class GoalEventsTests
     [Fact]
     public async Task The_remedies_bring_back_a_master_with_another_address()
     {
-        var outcome = await Simulating.PlayAsync(Script.Of(masters: 3, "backup; master-moves"));
+        var outcome = await Simulating.PlayScriptAsync(Script.Of(masters: 3, "backup; master-moves"));
 
         outcome.Violation.ShouldBeNull(outcome.Told());
         outcome.Story.Count(line => line.Text.Contains("masterplan master-replace"))
@@ -21,7 +21,7 @@ public sealed class GoalEventsTests
         Simulating.Shipped("master-replace").Without("Turn.Successor");
         var careless = Simulating.Shipped("node-remove").Without("CheckAgain");
 
-        var outcome = await Simulating.PlayAsync(Script.Of(masters: 3, "master-replace quota@1"), careless);
+        var outcome = await Simulating.PlayScriptAsync(Script.Of(masters: 3, "master-replace quota@1"), careless);
 
         outcome.Violation.ShouldNotBeNull(outcome.Told()).Promise.ShouldBe(Promise.Successor, outcome.Told());
     }

@@ -337,9 +337,6 @@ public sealed partial class PlantedFaultTests
         ShouldBreakAsync(how, exercise, hazard, Simulating.Setup(edits));
 
     private static async Task ShouldBreakAsync(
-        string how, Exercise exercise, Hazard hazard, SimulationSetup setup)
-    {
-        var aim = new Aim(setup, seed: 1, given: null);
-        ShouldBeBroken(await Task.Run(() => aim.PlayAsync(exercise, [hazard])), how);
-    }
+        string how, Exercise exercise, Hazard hazard, SimulationSetup setup) =>
+        ShouldBeBroken(await Simulating.PlayAsync(exercise, hazard, setup), how);
 }

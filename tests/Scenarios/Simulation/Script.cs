@@ -44,7 +44,7 @@ internal static class Script
     /// </summary>
     public static async Task<Outcome> ShouldReachAsync(this History script, string situation)
     {
-        var outcome = await Simulating.PlayAsync(script);
+        var outcome = await Simulating.PlayScriptAsync(script);
         var story = outcome.Told();
 
         outcome.Violation.ShouldBeNull(story);

@@ -1,8 +1,11 @@
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Frames;
+using Masterplan.Activities.Specs;
 using Masterplan.Host.Commands;
 using Masterplan.Host.Elsa.Definitions.Files;
 using Masterplan.Host.Simulation;
+using Masterplan.Host.Simulation.Aiming;
+using Masterplan.Rehearsals.Harness;
 
 namespace Masterplan.Scenarios.Simulation;
 
@@ -17,6 +20,21 @@ internal static class Simulating
 
     public static Task<Outcome> PlayAsync(History history, params IEnumerable<JsonNode> workflows) =>
         Task.Run(() => Life.PlayAsync(history, Setup(workflows)));
+
+    /// <summary>Scripts have few specs, so they begin with a prepared cluster, unless an event strikes the bootstrap.</summary>
+    public static async Task<Outcome> PlayScriptAsync(History script, params IEnumerable<JsonNode> workflows)
+    {
+        var setup = Setup(workflows) with { Prepared = script.First.Strikes.Count == 0 ? await PreparedAsync(script) : null };
+        return await Task.Run(() => Life.PlayAsync(script, setup));
+    }
+
+    /// <summary>An exercise that needs a cluster gets a prepared one.</summary>
+    public static async Task<Outcome> PlayAsync(Exercise exercise, Hazard hazard, SimulationSetup setup)
+    {
+        if (exercise.NeedsCluster)
+            setup = setup with { Prepared = await PreparedAsync(AimWith(setup).HistoryOf(exercise)) };
+        return await Task.Run(() => AimWith(setup).PlayAsync(exercise, [hazard]));
+    }
 
     public static string Told(this Outcome outcome) => $"{string.Join('\n', outcome.Story)}\n{outcome.Violation}";
 
@@ -42,5 +60,20 @@ internal static class Simulating
             arriving!["target"] = onward["target"]!.DeepClone();
         workflow["root"]!["activities"]!.AsArray().Remove(workflow.Step(id));
         return workflow;
+    }
+
+    private static Aim AimWith(SimulationSetup setup) => new(setup, seed: 1, given: null);
+
+    private static async Task<string> PreparedAsync(History history)
+    {
+        var key = $"seed {history.Seed} at {history.Start:O}\n{SpecWriter.Write(history.Spec)}";
+        var prepared = await PreparedClusters.FindAsync(key, folder => Task.Run(async () =>
+        {
+            Safeguards.Mutated.Value = null;
+            var outcome = await Life.PrepareAsync(history, Setup(), folder);
+            outcome.Violation.ShouldBeNull(outcome.Told());
+            return new PreparedCluster(folder, Age: TimeSpan.Zero, LastSeed: 0);
+        }));
+        return prepared.Folder;
     }
 }

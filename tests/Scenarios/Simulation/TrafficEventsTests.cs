@@ -84,7 +84,7 @@ public sealed class TrafficEventsTests
     [Trait("Length", "long")]
     public async Task An_upgrade_without_its_gate_is_found()
     {
-        var outcome = await Simulating.PlayAsync(Script.Of(masters: 1, "cutting-upgrade"), Simulating.Shipped("node-upgrade").Without("Turn.Gate"));
+        var outcome = await Simulating.PlayScriptAsync(Script.Of(masters: 1, "cutting-upgrade"), Simulating.Shipped("node-upgrade").Without("Turn.Gate"));
 
         outcome.Violation.ShouldNotBeNull(outcome.Told()).Promise.ShouldBe(Promise.Gate, outcome.Told());
     }
@@ -103,7 +103,7 @@ public sealed class TrafficEventsTests
 
     private static async Task PlayAsync(string episodes, params string[] remedies)
     {
-        var outcome = await Simulating.PlayAsync(Script.Of(masters: 1, episodes));
+        var outcome = await Simulating.PlayScriptAsync(Script.Of(masters: 1, episodes));
 
         outcome.Violation.ShouldBeNull(outcome.Told());
         foreach (var remedy in remedies)

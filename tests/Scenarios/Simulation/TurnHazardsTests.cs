@@ -27,9 +27,8 @@ public sealed class TurnHazardsTests
     private static async Task ShouldHoldAsync(string name, Hazard hazard, string situation)
     {
         var exercise = Exercises.All.Single(one => one.Name == name);
-        var aim = new Aim(Simulating.Setup(), seed: 1, given: null);
 
-        var outcome = await Task.Run(() => aim.PlayAsync(exercise, [hazard]));
+        var outcome = await Simulating.PlayAsync(exercise, hazard, Simulating.Setup());
 
         outcome.Violation.ShouldBeNull(outcome.Told());
         outcome.Told().ShouldContain(situation, customMessage: outcome.Told());

@@ -19,7 +19,12 @@ internal sealed class Portal(Scene scene) : IDisposable
     public async Task CreateForeignAsync()
     {
         await OtherTeam.CreateResourcesAsync(Api, scene.Clock, scene.Name);
-        Foreign = scene.World.Resources();
+        RememberForeign(scene.World.Resources());
+    }
+
+    public void RememberForeign(IEnumerable<CloudResource> resources)
+    {
+        Foreign = [.. resources];
         foreach (var resource in Foreign)
             _ = resource.Content.Value;
     }

@@ -53,6 +53,13 @@ internal sealed class SimulatedHost(Scene scene, string name = "host")
         _host = await VirtualProgram.RunAsync(_process, silent, ServeAsync);
     }
 
+    /// <summary>For a host whose data is older than the user's workflows.</summary>
+    public Task AddUserWorkflowsAsync() => _process!.RunAsync(async () =>
+    {
+        await AddUserWorkflowsAsync(Services);
+        return true;
+    });
+
     public async Task KillAsync()
     {
         _host = null;
@@ -153,12 +160,17 @@ internal sealed class SimulatedHost(Scene scene, string name = "host")
     /// <summary>What an admin does on the first server. A later one gets all of it from the bucket.</summary>
     private async Task FurnishAsync(IServiceProvider services)
     {
-        await UserWorkflows.PublishAsync(services, scene.Setup.Workflows);
+        await AddUserWorkflowsAsync(services);
         var channel = new NotificationChannel("operator", NotificationChannel.Webhook, Internet.InboxUrl)
         {
             SigningKey = Clusters.Notifications.WebNotice.NewSigningKey(),
         };
         services.GetRequiredService<NotificationChannels>().Add(channel);
+    }
+
+    private async Task AddUserWorkflowsAsync(IServiceProvider services)
+    {
+        await UserWorkflows.PublishAsync(services, scene.Setup.Workflows);
         var secrets = SecretReferences.Of(scene.History.Spec);
         var ofWorkflows = UserWorkflows.SecretsOf(scene.Setup.Workflows);
         foreach (var name in secrets.Select(secret => secret.Name).Union(ofWorkflows))

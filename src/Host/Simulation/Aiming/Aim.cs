@@ -67,10 +67,17 @@ internal sealed class Aim(SimulationSetup setup, int seed, ClusterSpec? given)
         }
     }
 
+    public History HistoryOf(Exercise exercise)
+    {
+        var spec = exercise.Adjust(Opened(given ?? SimulatedSpecs.Read(SmallSpec), exercise.Masters));
+        return History.Of(seed, days: 1, spec).Keeping(new HashSet<PlannedEvent>());
+    }
+
     private static async Task BuildAsync(Life life)
     {
         var building = new Exercise("a cluster", [], Exercises.Bootstrap.StartAsync);
-        await new Trial(life, building, new()).PlayAsync(Hazard.None);
+        if (life.Scene.Setup.Prepared is null)
+            await new Trial(life, building, new()).PlayAsync(Hazard.None);
         life.Scene.Workloads.Install(new(life.Scene.History.Seed));
         life.Scene.Workloads.PutPodOnEachNode();
         await life.Pacer.FinishWorkAsync();
@@ -118,12 +125,6 @@ internal sealed class Aim(SimulationSetup setup, int seed, ClusterSpec? given)
             .OrderBy(exercise => exercise.IsLastResort)
             .ThenByDescending(exercise => edited.Overlaps(exercise.Workflows));
         return [.. chosen];
-    }
-
-    private History HistoryOf(Exercise exercise)
-    {
-        var spec = exercise.Adjust(Opened(given ?? SimulatedSpecs.Read(SmallSpec), exercise.Masters));
-        return History.Of(seed, days: 1, spec).Keeping(new HashSet<PlannedEvent>());
     }
 
     /// <summary>Removes from a spec whatever would keep a workflow from its work.</summary>
