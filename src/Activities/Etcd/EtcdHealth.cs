@@ -38,12 +38,12 @@ internal static class EtcdObserver
             return new(HasQuorum: false, AllHealthy: false, "no master has an address", Size: 0, Leader: null);
 
         var health = await ObserveAsync(
-            cluster, masters, name => scope.OpenAsync(name), held: null, leaving, scope.CancellationToken, expected: 0);
+            cluster, masters, name => scope.OpenAsync(name), held: null, leaving, scope.CancellationToken, isDeletion: true);
         return health with { Summary = EtcdHealth.Naming(scope.Cluster, health.Summary) };
     }
 
     public static async Task<EtcdHealth> ObserveAsync(EtcdCluster cluster, IReadOnlyList<KeyValuePair<string, string>> masters,
-        Func<string, Task<INode>> open, INode? held, string? except, CancellationToken cancellationToken, int? expected = null)
+        Func<string, Task<INode>> open, INode? held, string? except, CancellationToken cancellationToken, bool isDeletion = false)
     {
         EtcdHealth? best = null;
         NodeException? unreachable = null;
@@ -52,8 +52,8 @@ internal static class EtcdObserver
             try
             {
                 await using var opened = master.Key == held?.Name ? null : await open(master.Key);
-                var health = EtcdVerdict.Judge(await new EtcdCtl(opened ?? held!, cluster, masters).ObserveAsync(cancellationToken),
-                    expected ?? masters.Count, except);
+                var seen = await new EtcdCtl(opened ?? held!, cluster, masters).ObserveAsync(cancellationToken);
+                var health = isDeletion ? EtcdVerdict.JudgeRest(seen, except!) : EtcdVerdict.Judge(seen, masters.Count, except);
                 if (health.HasQuorum)
                     return health;
                 best ??= health;
@@ -121,6 +121,25 @@ public static class EtcdVerdict
         {
             Healthy = [.. faults.Where(member => member.Fault is null).Select(member => member.Name)],
         };
+    }
+
+    /// <summary>
+    /// The members that stay after a deletion. A full etcd still has its quorum, and can be compacted only when its dead members
+    /// have left. So its alarm keeps only a master that answers.
+    /// </summary>
+    internal static EtcdHealth JudgeRest(EtcdObservation observation, string leaving)
+    {
+        var isAlive = observation.Members.Any(member => member.Name == leaving && member.Status is not null);
+        return Judge(isAlive ? observation : WithoutNoSpace(observation), expectedMembers: 0, leaving);
+    }
+
+    private static EtcdObservation WithoutNoSpace(EtcdObservation observation)
+    {
+        var members = observation.Members.Select(member =>
+            member.Status is { } status ? member with { Status = status with { Errors = Others(status.Errors) } } : member);
+        return observation with { Members = [.. members], Alarms = Others(observation.Alarms) };
+
+        static List<string> Others(IEnumerable<string> alarms) => [.. alarms.Where(alarm => !Defragmentation.IsNoSpace(alarm))];
     }
 
     private static string? Fault(EtcdMemberStatus? status, EtcdMemberStatus? reference) => status switch
