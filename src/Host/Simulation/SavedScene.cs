@@ -6,7 +6,8 @@ namespace Masterplan.Host.Simulation;
 /// What a scene knows after its bootstrap, besides the files of its world and its host.
 /// Histories with the same seed, start and spec can begin there.
 /// </summary>
-internal sealed record SavedScene(DateTimeOffset Time, List<Guid> Foreign, IDictionary<string, byte[]> Bucket)
+internal sealed record SavedScene(
+    DateTimeOffset Time, List<Guid> Foreign, IDictionary<string, byte[]> Bucket, IDictionary<string, string> SecretsKeys)
 {
     private const string FileName = "scene.json";
 

@@ -112,9 +112,10 @@ internal sealed class Scene : IAsyncDisposable
     public async Task SaveAsync(string folder)
     {
         await Host.KillAsync();
+        var (foreign, keys) = (Portal.Foreign.Select(one => one.Id).ToList(), World.Cluster!.SecretsKeys);
         await StopWorldAsync();
         ScratchFolder.Copy(Folder, folder);
-        new SavedScene(Now, [.. Portal.Foreign.Select(one => one.Id)], Internet.Copies.Bucket.Objects).Write(folder);
+        new SavedScene(Now, foreign, Internet.Copies.Bucket.Objects, keys).Write(folder);
     }
 
     public VirtualProcess NewProcess()
@@ -174,6 +175,8 @@ internal sealed class Scene : IAsyncDisposable
             await Task.Delay(TimeSpan.FromSeconds(1), Clock);
         }
 
+        foreach (var (secret, key) in saved.SecretsKeys)
+            World.Cluster!.SecretsKeys[secret] = key;
         await Host.StartAsync();
         await Host.AddUserWorkflowsAsync();
     }
