@@ -16,6 +16,7 @@ public sealed class AimTests
 
     public static TheoryData<string> Names => [.. Exercises.All.Select(exercise => exercise.Name)];
 
+    /// <summary>Without a hazard, a run that fails or suspends breaks a promise too. So these operations need no second history.</summary>
     [Theory]
     [Trait("Length", "long")]
     [MemberData(nameof(Names))]

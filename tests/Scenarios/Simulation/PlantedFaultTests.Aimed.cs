@@ -69,9 +69,14 @@ public sealed partial class PlantedFaultTests
     [Fact]
     [Trait("Length", "long")]
     [Trait(Breaks, "quorum")]
-    public Task Master_that_is_replaced_beside_a_stopped_member_is_found() => ShouldBreakAsync(
-        "'demo-master-3'", Named("a replaced master"), EtcdHazards.AtStart[0],
-        Without("master-replace", "Turn.Begin"));
+    public Task Master_that_is_replaced_beside_a_stopped_member_is_found()
+    {
+        var removal = Simulating.Shipped("node-remove");
+        removal.Step("DeleteInstance")["forTeardown"] = new JsonObject { ["typeName"] = "Boolean", ["expression"] = Literal(true) };
+
+        return ShouldBreakAsync(
+            "'demo-master-3'", Named("a replaced master"), EtcdHazards.AtStart[0], Without("master-replace", "Turn.Begin"), removal);
+    }
 
     [Fact]
     [Trait("Length", "long")]
@@ -261,6 +266,12 @@ public sealed partial class PlantedFaultTests
             var isPlan = arguments[0] == "worker-add" && arguments.Contains("--dry-run");
             return program([.. arguments.Select(one => isPlan && one == "3" ? "4" : one)], token);
         });
+
+    [Fact]
+    [Trait("Length", "long")]
+    [Trait(Breaks, "plan")]
+    public Task Plan_that_keeps_quiet_about_an_outage_is_found() => ShouldBreakAsync(
+        "does not announce", Named("a replaced master"), Hazard.None, Without("master-replace", "Turn.Successor"));
 
     [Fact]
     [Trait("Length", "long")]

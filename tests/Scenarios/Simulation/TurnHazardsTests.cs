@@ -13,12 +13,6 @@ public sealed class TurnHazardsTests
         ShouldHoldAsync("a replaced master", EtcdHazards.DuringDrain[hazard], situation);
 
     [Theory]
-    [InlineData("an upgrade", "cluster-upgrade has succeeded")]
-    [InlineData("a rollback", "cluster-rollback has succeeded")]
-    public Task Kube_proxy_follows_the_endpoints_that_the_turn_of_its_node_changes(string exercise, string situation) =>
-        ShouldHoldAsync(exercise, Hazard.None, situation);
-
-    [Theory]
     [InlineData(0, "socat takes port 2380")]
     [InlineData(1, "socat takes port 12380")]
     public Task An_upgrade_waits_for_a_busy_port_whose_holder_the_status_names(int hazard, string situation) =>

@@ -58,6 +58,9 @@ internal sealed class Plans
         if (deleted is not null && plan.Losses is [])
             return $"its plan names no loss, despite this change: {deleted.What}";
 
+        if (GapOf(planned, deleted) is { } gap && !plan.Effects.Any(effect => effect.Contains("API", StringComparison.Ordinal)))
+            return $"its plan does not announce that the API fails {gap}.";
+
         // A run may change more in the places that its plan has not reached.
         if (plan.Unreached.Count > 0)
         {
@@ -75,6 +78,14 @@ internal sealed class Plans
             ? !planned.PodsAfter.Contains(pod)
             : !planned.PodsBefore.Contains(pod);
     }
+
+    /// <summary>When the tests on real Kubernetes lose requests to the API. Null if they lose none.</summary>
+    private static string? GapOf(Planned planned, Change? deleted) => planned.Typed.Arguments[0] switch
+    {
+        "master-replace" when deleted is not null => "after the deletion of a running master",
+        "restore" when planned.Typed.Plan is { Unreached: [] } => "during the restore",
+        _ => null,
+    };
 
     private void Begin(TypedCommand typed)
     {
