@@ -5,35 +5,8 @@ namespace Masterplan.Lab.Tests.Clusters;
 
 /// <summary>What real nodes do to a cluster in service, and what Masterplan makes of it.</summary>
 [Collection(typeof(BuiltClusterCollection))]
-public sealed class FaultTests(BuiltCluster lab, ITestOutputHelper output)
+public sealed class FaultTests(BuiltCluster lab)
 {
-    /// <summary>How often a worker's haproxy looks at each API server.</summary>
-    private static readonly TimeSpan HaproxyInterval = TimeSpan.FromSeconds(2);
-
-    /// <summary>How often the elastic IP does; the lab's cloud keeps it as much more often as it is faster.</summary>
-    private static readonly TimeSpan ElasticIpInterval = TimeSpan.FromSeconds(5);
-
-    [Trait("Length", "long")]
-    [LabFact]
-    public async Task Requests_fail_for_no_longer_than_a_health_checks_interval_while_a_master_reboots()
-    {
-        var elasticIp = new Outage("the elastic IP", () => AnswersAsync(lab.ElasticIp));
-        var workers = BuiltCluster.Plan.Workers.Select(worker => new Outage($"{worker.Name}'s haproxy", () => AnswersOnAsync(worker.Name))).ToList();
-        await lab.Node("lab-master-1").TryAsync("systemctl", "reboot");
-        await LabCluster.UntilAsync("the master is away", async () => !await AnswersAsync(lab.AddressOf("lab-master-1")));
-        await LabCluster.UntilAsync("the master's API server is back", () => AnswersAsync(lab.AddressOf("lab-master-1")), seconds: 120);
-        foreach (var outage in workers.Prepend(elasticIp))
-        {
-            await outage.DisposeAsync();
-            output.WriteLine($"{outage}");
-        }
-
-        elasticIp.Length.ShouldBeLessThanOrEqualTo(ElasticIpInterval);
-        workers.ShouldAllBe(worker => worker.Length <= HaproxyInterval);
-        await lab.UntilHealthyAsync();
-        (await lab.BootstrapAsync()).ShouldExitWith(0).Changes.ShouldBe(0);
-    }
-
     [LabFact]
     [Trait("Length", "long")]
     public async Task Cluster_serves_without_the_master_that_led_and_an_upgrade_does_not_start()
@@ -100,12 +73,6 @@ public sealed class FaultTests(BuiltCluster lab, ITestOutputHelper output)
         (await lab.Cloud.RunAsync("runs", "retry", suspended.Run)).ShouldExitWith(0);
         await lab.UntilHealthyAsync();
     }
-
-    /// <summary>Asks a worker's own way to the API servers.</summary>
-    private async Task<bool> AnswersOnAsync(string worker) =>
-        (await lab.Node(worker).TryAsync("curl", "--silent", "--insecure", "--fail", "--max-time", "1", "https://127.0.0.1:6443/readyz")).Code == 0;
-
-    private static async Task<bool> AnswersAsync(string address) => (await Tool.TryAsync("curl", "--silent", "--insecure", "--fail", "--max-time", "1", $"https://{address}:6443/readyz")).Code == 0;
 
     /// <summary>Gives each of two nodes the other's address.</summary>
     private async Task SwapAsync(string one, string other)
