@@ -271,7 +271,8 @@ public sealed partial class PlantedFaultTests
     [Trait("Length", "long")]
     [Trait(Breaks, "plan")]
     public Task Plan_that_keeps_quiet_about_an_outage_is_found() => ShouldBreakAsync(
-        "does not announce", Named("a replaced master"), Hazard.None, Without("master-replace", "Turn.Successor"));
+        "does not announce", Named("a replaced master"), Hazard.None,
+        Without("master-replace", "Turn.Successor"), Without("node-remove", "CheckAgain"));
 
     [Fact]
     [Trait("Length", "long")]
