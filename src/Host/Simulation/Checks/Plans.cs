@@ -82,7 +82,7 @@ internal sealed class Plans
     /// <summary>When the tests on real Kubernetes lose requests to the API. Null if they lose none.</summary>
     private static string? GapOf(Planned planned, Change? deleted) => planned.Typed.Arguments[0] switch
     {
-        "master-replace" when deleted is not null => "after the deletion of a running master",
+        WorkflowIds.MasterReplace when deleted is not null => "after the deletion of a running master",
         "restore" when planned.Typed.Plan is { Unreached: [] } => "during the restore",
         _ => null,
     };
