@@ -149,14 +149,29 @@ public sealed class ClusterScope
         if (changes.Count > 0)
             HasChanged = true;
         if (Preview is null)
-        {
-            if (changes.Count > 0 && FindService<IGenerations>() is { } generations)
-                await generations.BeforeChangeAsync(this);
-            return await Service<ChangeLog>().MakeAsync(Run, Cluster, changes, make, isMade, CancellationToken);
-        }
+            return await MakeAsync(changes, make, isMade);
+
         foreach (var change in changes)
             Preview.Changes.Enqueue(change);
         return default!;
+    }
+
+    private async Task<T> MakeAsync<T>(IReadOnlyCollection<Change> changes, Func<Task<T>> make, Func<T, bool>? isMade)
+    {
+        if (changes.Count == 0)
+            return await make();
+
+        var watcher = FindService<IChangeWatcher>();
+        if (watcher is not null)
+            await watcher.BeforeAsync(this, changes);
+
+        if (FindService<IGenerations>() is { } generations)
+            await generations.BeforeChangeAsync(this);
+        var answer = await Service<ChangeLog>().MakeAsync(Run, Cluster, changes, make, isMade, CancellationToken);
+
+        if (watcher is not null)
+            await watcher.AfterAsync(this, changes);
+        return answer;
     }
 
     public async Task RecordAsync(

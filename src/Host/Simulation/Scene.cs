@@ -59,6 +59,8 @@ internal sealed class Scene : IAsyncDisposable
 
     public RunWatch Runs { get; }
 
+    public ChangeWatch Changes { get; } = new();
+
     public SimulatedHost Host { get; }
 
     public DatabaseCopies DatabaseCopies { get; }

@@ -41,7 +41,8 @@ public sealed class MemoryHandler(VirtualProcess process, HttpMessageHandler? re
     {
         var address = MemoryNetwork.AddressOf(url);
         var listener = Connect is null ? process.Network.Find(address) : await Connect(cancellationToken);
-        if (listener is null)
+        var isCut = process.Network.UnreachablePaths.Any(path => url.AbsolutePath.StartsWith(path, StringComparison.Ordinal));
+        if (listener is null || isCut)
         {
             var refusal = new SocketException((int)SocketError.ConnectionRefused);
             throw new HttpRequestException(HttpRequestError.ConnectionError, $"{refusal.Message} ({address})", refusal);

@@ -22,6 +22,9 @@ public sealed class MemoryNetwork
     /// <summary>Addresses that refuse connections, although something listens there.</summary>
     public HashSet<string> Unreachable { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>Requests whose path begins with one of these are refused. The cloud and the nodes share an address.</summary>
+    public HashSet<string> UnreachablePaths { get; } = new(StringComparer.Ordinal);
+
     /// <summary>Delays a request that was sent. It takes effect afterwards, even if its client has given up.</summary>
     public Func<HttpRequestMessage, Task> InTransit { get; set; } = _ => Task.CompletedTask;
 

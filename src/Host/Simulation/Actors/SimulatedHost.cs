@@ -2,6 +2,7 @@ using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Composition;
@@ -154,6 +155,7 @@ internal sealed class SimulatedHost(Scene scene, string name = "host")
         services.AddLogging(logging => logging.ClearProviders());
         // Nobody reads the metrics.
         services.Remove(services.Single(service => service.ImplementationType == typeof(HostGauges)));
+        services.AddSingleton<IChangeWatcher>(scene.Changes);
         scene.Setup.Plant(services);
     }
 

@@ -15,6 +15,7 @@ internal sealed class Aim(SimulationSetup setup, int seed, ClusterSpec? given)
         """;
 
     private readonly HashSet<string> _tested = [];
+    private readonly HashSet<(int Masters, Pair Pair)> _swept = [];
 
     /// <summary>Ends with the first history that breaks a promise, and returns it.</summary>
     public async Task<Outcome?> PlayAsync(Action<Exercise, Outcome> report)
@@ -24,7 +25,9 @@ internal sealed class Aim(SimulationSetup setup, int seed, ClusterSpec? given)
             if (exercise.IsLastResort && exercise.Workflows.All(IsProven))
                 continue;
             var cases = CasesOf(exercise);
-            var outcome = await PlayAsync(exercise, [Hazard.None, .. exercise.Hazards, .. cases, HostHazards.Crashes]);
+            var sweep = new Sweep(pair => !_swept.Contains((exercise.Masters, pair)));
+            var outcome = await PlayAsync(exercise, [Hazard.None, .. exercise.Hazards, .. cases, sweep.Hazard, HostHazards.Crashes]);
+            _swept.UnionWith(sweep.Played.Select(pair => (exercise.Masters, pair)));
             report(exercise, outcome);
             if (outcome.Violation is not null)
                 return outcome;
@@ -61,7 +64,9 @@ internal sealed class Aim(SimulationSetup setup, int seed, ClusterSpec? given)
             do
             {
                 firstLine = life.Scene.Story.Lines.Count;
-                await new Trial(life, exercise, course).PlayAsync(due.Dequeue());
+                await new Trial(life, exercise, course).PlayAsync(due.Peek());
+                if (!due.Peek().Repeats())
+                    due.Dequeue();
             }
             while (exercise.IsRepeatable && IsAnyDue());
         }

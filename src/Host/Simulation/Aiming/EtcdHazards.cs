@@ -24,10 +24,6 @@ internal static class EtcdHazards
     public static IReadOnlyList<Hazard> AtStart { get; } =
         [.. EtcdCluster.All.Select(etcd => Hazard.Of(trial => StopAtStart(trial, etcd)))];
 
-    /// <summary>The member stops after the checks of another master's turn, when its drain begins.</summary>
-    public static IReadOnlyList<Hazard> DuringDrain { get; } =
-        [.. EtcdCluster.All.Select(etcd => Hazard.Of(trial => StopDuringDrain(trial, etcd)))];
-
     /// <summary>The member stops after the command's own checks, and another process takes its peer port.</summary>
     public static IReadOnlyList<Hazard> BusyPort { get; } =
         [.. EtcdCluster.All.Select(etcd => Hazard.Of(trial => trial.DuringCrash(() => HoldPortAsync(trial, etcd))))];
@@ -64,20 +60,6 @@ internal static class EtcdHazards
 
     private static void StopAtStart(Trial trial, EtcdCluster etcd) =>
         trial.DuringCrash(() => StopAsync(trial, FirstMaster(trial.Scene), etcd, guardsQuorum: true));
-
-    private static void StopDuringDrain(Trial trial, EtcdCluster etcd)
-    {
-        trial.StepBegan += Look;
-
-        void Look(RunEvent step)
-        {
-            if (step.ActivityType != $"Masterplan.{nameof(DrainNode)}")
-                return;
-
-            trial.StepBegan -= Look;
-            StopAtStart(trial, etcd);
-        }
-    }
 
     private static void StopAfterFirstMaster(Trial trial, EtcdCluster etcd)
     {

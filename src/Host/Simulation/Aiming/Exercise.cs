@@ -28,6 +28,9 @@ internal sealed record Exercise(string Name, IReadOnlyList<string> Workflows, Fu
     /// <summary>Its changes can only be undone with a backup from just before them.</summary>
     public bool NeedsBackup { get; init; }
 
+    /// <summary>Its run is meant to suspend, so that the operator has to correct the request.</summary>
+    public bool Suspends { get; init; }
+
     /// <summary>It is played only if no parent has run its workflow.</summary>
     public bool IsLastResort { get; init; }
 }
@@ -42,6 +45,9 @@ internal sealed record Hazard(Func<Trial, Task> SetUpAsync)
 
     /// <summary>It runs when the runs have ended or need help.</summary>
     public Func<Trial, Task> EndAsync { get; init; } = _ => Task.CompletedTask;
+
+    /// <summary>Whether it needs a further trial.</summary>
+    public Func<bool> Repeats { get; init; } = () => false;
 
     public static Hazard Of(Action<Trial> setUp) => new(trial =>
     {

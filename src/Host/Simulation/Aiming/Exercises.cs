@@ -48,7 +48,8 @@ internal static class Exercises
     public static IReadOnlyList<Exercise> All => field ??=
     [
         Bootstrap, .. OfWorkers, .. OfRepairs, .. OfVersions, .. OfRollbacks, .. OfPatches,
-        .. OfMasters, .. OfSpec, NewAddOn, .. OfKeys, .. OfCare, SelftestExercise.Whole,
+        .. OfMasters, .. OfSpec, NewAddOn, BadFlag, ApprovedLoss,
+        .. OfKeys, .. OfCare, SelftestExercise.Whole,
     ];
 
     private static Exercise[] OfWorkers =>
@@ -197,7 +198,7 @@ internal static class Exercises
             Command("master-replace NAME NAME-master-3"))
         {
             Masters = 3,
-            Hazards = [.. EtcdHazards.AtStart, .. EtcdHazards.DuringDrain, HeldLock, EtcdHazards.AtLastChange],
+            Hazards = [.. EtcdHazards.AtStart, HeldLock, EtcdHazards.AtLastChange],
         },
         new("fewer masters", [WorkflowIds.MasterRemove, WorkflowIds.MasterWithdraw, MasterUpdateNodes],
             Command("master-remove NAME --masters 1"))
@@ -229,6 +230,10 @@ internal static class Exercises
             Hazards = [EtcdHazards.LostMastersReturn],
         },
     ];
+
+    private static Exercise BadFlag => new("a bad flag", [BootstrapJoinWorkers], Change(WithBadFlag)) { Suspends = true };
+
+    private static Exercise ApprovedLoss => new("an approved loss", [WorkflowIds.NodeRemove], ReplaceByTriggerAsync);
 
     private static Exercise NewAddOn => new("a new add-on", [BootstrapAddOns], AddMetricsServerAsync)
     {

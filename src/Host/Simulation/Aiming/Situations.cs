@@ -232,6 +232,29 @@ internal static class Situations
         return spec with { Kubernetes = spec.Kubernetes with { ApiServer = server with { Flags = flags } } };
     }
 
+    /// <summary>The API server accepts the flag's name, and then crashes at its value.</summary>
+    public static ClusterSpec WithBadFlag(ClusterSpec spec)
+    {
+        var server = spec.Kubernetes.ApiServer;
+        var flags = new Dictionary<string, string>(server.Flags) { ["enable-admission-plugins"] = "NoSuchPlugin" };
+        return spec with { Kubernetes = spec.Kubernetes with { ApiServer = server with { Flags = flags } } };
+    }
+
+    /// <summary>Nobody has confirmed this run, so it asks for the worker's local volume.</summary>
+    public static async Task ReplaceByTriggerAsync(Trial trial)
+    {
+        const string Workflow = WorkflowIds.WorkerReplace;
+        var scene = trial.Scene;
+        var worker = scene.World.Nodes().Last(node => !scene.IsMaster(node));
+        LocalVolumes.Add(trial, worker);
+
+        var inputs = new JsonObject { ["node"] = worker.Name };
+        var request = new OperationRequest(Workflow, scene.Name, inputs, $"{worker.Id}", "a trigger") { IsUnconfirmed = true };
+        var start = await scene.Host.Services.GetRequiredService<IOperations>().StartAsync(request, CancellationToken.None);
+        scene.Terminal.Announce(new([Workflow, scene.Name, worker.Name], Workflow, ExitCode: 0) { Run = start.Run });
+        trial.Record("trigger", $"A trigger replaces '{worker.Name}', which has a local volume.");
+    }
+
     private static async Task PassWindowsAsync(Trial trial, Func<bool> isDone)
     {
         var calendar = new CalendarWork(trial.Scene);

@@ -33,6 +33,8 @@ internal sealed class Trial(Life life, Exercise exercise, Course course)
 
     public event Action<RunEvent>? StepBegan;
 
+    public event Action<RunEvent>? Happened;
+
     /// <summary>Raised for a run that is no part of another, and no routine backup or drill.</summary>
     public event Action<WatchedRun>? Succeeded;
 
@@ -55,6 +57,9 @@ internal sealed class Trial(Life life, Exercise exercise, Course course)
     /// <summary>These inputs of a user's workflow are not guessed.</summary>
     public Dictionary<string, string> Inputs { get; set; } = [];
 
+    /// <summary>The plans of the approvals that the person has answered.</summary>
+    public List<string> Questions { get; } = [];
+
     public bool WasAsked => Scene.Story.Lines.Exists(line => line.Kind == "approvals" && line.Time > Began);
 
     public async Task PlayAsync(Hazard hazard)
@@ -70,7 +75,8 @@ internal sealed class Trial(Life life, Exercise exercise, Course course)
         Scene.Runs.Happened += NoticeStep;
         life.Safety.Changed += NoticeChanges;
         var conduct = new Conduct(this);
-        if (hazard.IsBenign)
+        var mustSucceed = hazard.IsBenign && !exercise.Suspends;
+        if (mustSucceed)
             conduct.Watch();
         await hazard.SetUpAsync(this);
         await exercise.StartAsync(this);
@@ -82,7 +88,7 @@ internal sealed class Trial(Life life, Exercise exercise, Course course)
 
         if (hazard == Hazard.None)
             course.Changes = Changes;
-        if (hazard.IsBenign)
+        if (mustSucceed)
         {
             RequireSuccess();
             await conduct.CheckResultAsync();
@@ -176,7 +182,7 @@ internal sealed class Trial(Life life, Exercise exercise, Course course)
             if (Scene.Now > end)
                 _trouble = $"the run of {Scene.Runs.Workflows[0]} has not ended in {LongestWait.Days} days";
             else if (await Scene.Terminal.StatusAsync() is { Approvals: [var approval, ..] })
-                await DecideAsync(approval.Id);
+                await DecideAsync(approval.Id, approval.Plan);
             else
                 await SleepAsync(Pacer.Earlier(NextWindow(), Scene.Now + pause));
             pause = TimeSpan.FromTicks(Math.Min(2 * pause.Ticks, LongestWait.Ticks));
@@ -202,8 +208,9 @@ internal sealed class Trial(Life life, Exercise exercise, Course course)
             await TypeAsync(["runs", "retry", run.Id]);
     }
 
-    private async Task DecideAsync(string approval)
+    private async Task DecideAsync(string approval, string plan)
     {
+        Questions.Add(plan);
         (var decision, Decision) = (Decision, "approve");
         await TypeAsync(["approvals", decision, approval]);
         await Pacer.FinishWorkAsync();
@@ -246,6 +253,7 @@ internal sealed class Trial(Life life, Exercise exercise, Course course)
 
     private void NoticeStep(RunEvent happened)
     {
+        Happened?.Invoke(happened);
         var isFrame =
             happened.ActivityType is "Elsa.Workflow" or "Elsa.Flowchart" or "Elsa.Start" or "Elsa.End";
         if (happened is not { EventName: "Started", ActivityId: { } step } || isFrame)

@@ -38,6 +38,13 @@ internal sealed class Injuries(TimeProvider clock)
 
     public bool Excuses(NodeState node) => _excused.ContainsKey(node.Id);
 
+    /// <summary>The fault is known to be over, so it excuses nothing from now on.</summary>
+    public void Forget(NodeState well)
+    {
+        _excused.Remove(well.Id);
+        Open.Remove(well.Name);
+    }
+
     public void Heal(NodeState well)
     {
         var now = clock.GetUtcNow();

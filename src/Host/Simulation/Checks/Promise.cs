@@ -56,6 +56,9 @@ internal sealed record Promise(string Id, string Text)
 
     public static Promise Gate { get; } = new("gate", "A bad change stops at its first node.");
 
+    public static Promise WayBack { get; } =
+        new("way-back", "A node whose change has begun returns without the cloud and the bucket.");
+
     public static Promise Once { get; } = new("once", "A user's command runs once on each node.");
 
     public static Promise Hooks { get; } =

@@ -1,0 +1,82 @@
+using Masterplan.Rehearsal.Virtual;
+using Masterplan.Runtime.Authoring.State;
+
+namespace Masterplan.Host.Simulation.Aiming;
+
+/// <summary>
+/// Pairs each moment of an exercise with each change of the world, with and without a crash.
+/// A run meets one pair at a time, and the exercise is repeated until no pair is left.
+/// </summary>
+internal sealed class Sweep(Func<Pair, bool> isWanted)
+{
+    private readonly HashSet<Pair> _due = [];
+    private readonly HashSet<string> _givenRuns = [];
+    private int? _playedBefore;
+    private Strike? _strike;
+
+    public HashSet<Pair> Played { get; } = [];
+
+    public Hazard Hazard => field ??= Hazard.Of(Watch) with { EndAsync = EndAsync, Repeats = () => IsDue };
+
+    /// <summary>A trial that has met no pair ends the sweep: the rest belongs to moments that only a fault has caused.</summary>
+    private bool IsDue => _due.Count > 0 && Played.Count != _playedBefore;
+
+    private void Watch(Trial trial)
+    {
+        _playedBefore = Played.Count;
+        _givenRuns.Clear();
+        trial.Happened += happened => NoticeRun(trial, happened);
+        trial.Scene.Changes.Hold = (moment, node) => HoldAsync(trial, moment, node);
+    }
+
+    private Task EndAsync(Trial trial)
+    {
+        trial.Scene.Changes.Hold = null;
+        LocalVolumes.DeleteAll(trial.Scene);
+        _strike = null;
+        return Task.CompletedTask;
+    }
+
+    private void NoticeRun(Trial trial, RunEvent happened)
+    {
+        if (trial.Scene.Setup.Tally.Find(happened.DefinitionId) is null)
+            return;
+
+        if (happened.EventName == "WorkflowFinished")
+            _givenRuns.Remove(happened.InstanceId);
+        else
+            _givenRuns.Add(happened.InstanceId);
+    }
+
+    private async Task HoldAsync(Trial trial, Moment moment, string name)
+    {
+        var scene = trial.Scene;
+        var node = scene.World.Nodes().FirstOrDefault(one => one.Name == name && scene.Built.Contains(one.Id));
+        var isGiven = _givenRuns.Count > 0 || scene.Setup.Workflows.Count == 0;
+        if (node is null || !isGiven)
+            return;
+
+        var pairs = PairsAt(scene, moment, node);
+        _due.UnionWith(pairs);
+        if (pairs is not [var pair, ..] || _strike?.Lasts(moment, node) == true)
+            return;
+
+        _due.Remove(pair);
+        Played.Add(pair);
+        var previous = _strike;
+        _strike = new(trial, pair, node);
+        await _strike.HoldAsync(previous);
+    }
+
+    private List<Pair> PairsAt(Scene scene, Moment moment, NodeState node) =>
+    [
+        .. from change in WorldChanges.All
+           where change.Fits(scene, moment, node)
+           from crashes in (bool[])[false, true]
+           let pair = new Pair(moment, change, crashes)
+           where !Played.Contains(pair) && isWanted(pair)
+           select pair,
+    ];
+}
+
+internal sealed record Pair(Moment Moment, WorldChange Change, bool Crashes);

@@ -1,0 +1,46 @@
+using Masterplan.Activities.Interlocks;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+
+namespace Masterplan.Host.Simulation;
+
+/// <summary>Lets the sweep hold a run just before and just after its disruptive changes.</summary>
+internal sealed class ChangeWatch : IChangeWatcher
+{
+    /// <summary>Gets the moment and the name of its node. The run continues when the task has ended.</summary>
+    public Func<Moment, string, Task>? Hold { get; set; }
+
+    public Task BeforeAsync(ClusterScope scope, IReadOnlyCollection<Change> changes) =>
+        ReachAsync(scope, changes, isAfter: false);
+
+    public Task AfterAsync(ClusterScope scope, IReadOnlyCollection<Change> changes) =>
+        ReachAsync(scope, changes, isAfter: true);
+
+    private static bool Disrupts(ChangeData change) =>
+        ChangeStakes.Of(change) > Stakes.None
+        || change is { Verb: Verbs.Restart, Name: StaticPods.ApiServer or NodeUnits.Kubelet };
+
+    private Task ReachAsync(ClusterScope scope, IEnumerable<Change> changes, bool isAfter)
+    {
+        if (Hold is null || !scope.IsInStep)
+            return Task.CompletedTask;
+        if (changes.Select(change => change.Data).FirstOrDefault(Disrupts) is not { Node: { } node } change)
+            return Task.CompletedTask;
+
+        var subject = change.Name == node ? change.Kind : Path.GetFileName(change.Name);
+        var moment = new Moment(
+            $"{scope.Context.WorkflowExecutionContext.DefinitionId}/{scope.Step}",
+            $"{change.Verb} {subject}",
+            ChangeStakes.Of(change) ?? Stakes.None,
+            node.StartsWith($"{scope.Cluster}-master-", StringComparison.Ordinal),
+            isAfter);
+        return Hold(moment, node);
+    }
+}
+
+/// <summary>The instant before or after one kind of change of one step.</summary>
+internal sealed record Moment(string Step, string Change, Stakes Stakes, bool IsOnMaster, bool IsAfter)
+{
+    public override string ToString() => IsAfter ? $"after '{Change}' in {Step}" : $"before '{Change}' in {Step}";
+}
