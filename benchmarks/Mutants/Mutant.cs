@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Masterplan.Host.Elsa.Definitions;
 using Masterplan.Host.Elsa.Definitions.Files;
 using Masterplan.Host.Elsa.Definitions.Shipped;
+using Masterplan.Scenarios.Simulation;
 
 namespace Masterplan.Bench.Mutants;
 
@@ -45,6 +46,10 @@ internal sealed record Mutant(ShippedWorkflow Workflow, string Step)
         {
             step.Clear();
             (step["id"], step["type"]) = (Step, "Elsa.Sequence");
+        }
+        else
+        {
+            FrameMutation.Mark(document, Step);
         }
 
         return new($"{Workflow.Id}.json", document.ToJsonString());

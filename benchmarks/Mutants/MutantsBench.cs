@@ -8,6 +8,7 @@ using Masterplan.Host.Commands;
 using Masterplan.Host.Simulation;
 using Masterplan.Host.Simulation.Aiming;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Scenarios.Simulation;
 
 namespace Masterplan.Bench.Mutants;
 
@@ -77,10 +78,9 @@ internal static class MutantsBench
     private static async Task<(string Verdict, string Reason)> JudgeAsync(
         Mutant mutant, CancellationToken token)
     {
-        Safeguards.Mutated.Value = mutant.Name;
         var root = RootCommandFactory.Create();
         CommandLine program = (arguments, leave) => CommandRunner.RunAsync(root, arguments, leave);
-        var setup = new SimulationSetup(program, [mutant.ToFile()]) { CancellationToken = token };
+        var setup = new SimulationSetup(program, [mutant.ToFile()]) { Plant = FrameMutation.Plant, CancellationToken = token };
         try
         {
             var aim = new Aim(setup, seed: 1, given: null);

@@ -83,7 +83,7 @@ internal sealed class Pruner(ClusterScope scope, ClusterObjects objects, Owners 
         var loss = $"{found.Key} of {inventory.Title} is deleted{contents}.";
         losses?.Enqueue(loss);
         if (found.Key.HoldsData())
-            await new DataLoss($"Delete {found.Key}", loss).ConfirmAsync(scope);
+            await DataLoss.Of($"Delete {found.Key}", loss).ConfirmAsync(scope);
         if (found.Live!["metadata"]!["deletionTimestamp"] is null)
         {
             // Without the policy, the pods of a Job would stay.

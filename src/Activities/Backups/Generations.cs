@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
+using Masterplan.Exoscale;
 
 namespace Masterplan.Activities.Backups;
 
@@ -20,6 +21,10 @@ internal sealed class Generations(TimeProvider clock) : IGenerations
     /// <summary>A bucket that hangs must not slow down every change.</summary>
     private static readonly TimeSpan BucketPause = TimeSpan.FromMinutes(10);
 
+    /// <summary>After a failure, a change that has begun does not ask the cloud for this long.</summary>
+    private static readonly TimeSpan CloudPause = TimeSpan.FromMinutes(2);
+
+    private readonly ConcurrentDictionary<string, DateTimeOffset> _cloudFailures = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, SemaphoreSlim> _locks = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, Lease> _leases = new(StringComparer.Ordinal);
 
@@ -29,7 +34,35 @@ internal sealed class Generations(TimeProvider clock) : IGenerations
             await places.CheckAsync();
     }
 
-    public Task BeforeChangeAsync(ClusterScope scope) => AloneAsync(scope, async lease =>
+    public async Task BeforeChangeAsync(ClusterScope scope, Func<Task<bool>>? hasBegun = null)
+    {
+        var wasAway = _cloudFailures.TryGetValue(scope.Cluster, out var failedAt) && IsWithin(failedAt, CloudPause);
+        if (wasAway && hasBegun is not null && await hasBegun())
+            return;
+
+        try
+        {
+            await KeepAheadAsync(scope);
+            _cloudFailures.TryRemove(scope.Cluster, out _);
+        }
+        catch (ExoscaleException) when (hasBegun is not null)
+        {
+            if (!await hasBegun())
+                throw;
+
+            // The bucket may still show that another host is ahead.
+            await CheckAsync(scope);
+            _cloudFailures[scope.Cluster] = clock.GetUtcNow();
+        }
+        catch (OperationCanceledException)
+        {
+            // A cloud that hangs outlasts the attempt.
+            _cloudFailures[scope.Cluster] = clock.GetUtcNow();
+            throw;
+        }
+    }
+
+    private Task KeepAheadAsync(ClusterScope scope) => AloneAsync(scope, async lease =>
     {
         var keys = await KeysAsync(scope);
         var work = await OpenWork.DescribeAsync(scope);

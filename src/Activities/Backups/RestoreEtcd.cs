@@ -1,4 +1,5 @@
 using Masterplan.Activities.Backups;
+using Masterplan.Activities.Interlocks;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
@@ -11,7 +12,7 @@ namespace Masterplan.Activities.Etcd.Backups;
     "Ends the control planes and etcd members of all masters at once, and replaces etcd's data with the staged data. "
     + "The old data is kept until the next restore.",
     DisplayName = "Restore etcd")]
-public sealed class RestoreEtcd : ClusterActivity, IPreviewed
+public sealed class RestoreEtcd : ClusterActivity, IPreviewed, IMayBeExempt
 {
     private const string Outage =
         "The API is unavailable until the masters have started again. Services can be unavailable until the restored pods run.";
@@ -21,6 +22,8 @@ public sealed class RestoreEtcd : ClusterActivity, IPreviewed
 
     [Input(DisplayName = "Node", Description = "Retired: limits the step to one master.", IsBrowsable = false)]
     public Input<string> Node { get; set; } = default!;
+
+    Exemption? IMayBeExempt.ExemptionIn(ActivityExecutionContext context) => Exemption.Restore;
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {

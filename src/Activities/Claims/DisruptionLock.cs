@@ -9,6 +9,8 @@ public sealed class DisruptionLock(IDbContextFactory<ClusterDatabase> databases,
 
     private readonly ClaimBook _claims = new(databases);
 
+    internal ClaimBook Claims => _claims;
+
     public static string Turn(string run, string node) => $"{run}/{node}";
 
     internal static string RunOf(string owner) => owner.Split('/')[0];

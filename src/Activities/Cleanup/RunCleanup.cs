@@ -51,6 +51,7 @@ public sealed class RunCleanup(
     {
         var (records, token) = (scope.Service<DrainRecords>(), scope.CancellationToken);
         var spares = await records.SparesAsync(scope.Cluster, token);
+        await UnseenCommand.WaitAsync(scope, _ => true);
         foreach (var node in await api.NodesAsync(token))
         {
             var run = node.GetAnnotation(Cordon.Annotation);
@@ -58,7 +59,7 @@ public sealed class RunCleanup(
                 await PendingDrain.RemoveAsync(scope, api, node);
 
             // The volumes of a node that is not Ready may depend on the taint beside its cordon.
-            if (run is not null && node.IsReady() && !await isClaimedBy(run))
+            if (run is not null && node.IsReady() && !await isClaimedBy(run) && !await KeepsCordonAsync(scope.Cluster, node, token))
             {
                 var change = Cordon.Removing(node.Name());
                 await scope.ChangeAsync([change], () => Cordon.RemoveAsync(api, node, token));
@@ -172,9 +173,19 @@ public sealed class RunCleanup(
 
         foreach (var node in await api.NodesAsync(cancellationToken))
         {
-            if (node.GetAnnotation(Cordon.Annotation) == run && isDue(node))
+            if (node.GetAnnotation(Cordon.Annotation) == run && isDue(node) && !await KeepsCordonAsync(cluster, node, cancellationToken))
                 await Cordon.RemoveAsync(api, node, cancellationToken);
         }
+    }
+
+    /// <summary>Leaves the cordon to the commands that may still run on the node.</summary>
+    private async Task<bool> KeepsCordonAsync(string cluster, V1Node node, CancellationToken cancellationToken)
+    {
+        var all = await UnseenCommand.ListAsync(disruptionLock.Claims, cluster, cancellationToken);
+        var commands = all.Where(command => command.Node == node.Name()).ToList();
+        foreach (var command in commands)
+            (command with { OwesUncordon = true }).Save(disruptionLock.Claims, cluster);
+        return commands.Count > 0;
     }
 
     private async Task<KubernetesApi?> FindApiServerAsync(string cluster, CancellationToken cancellationToken)

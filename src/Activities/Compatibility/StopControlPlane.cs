@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Masterplan.Activities.Interlocks;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
@@ -11,8 +12,10 @@ namespace Masterplan.Activities.Etcd.Backups;
     "Stops the control plane and both etcd members of a master, until it is configured again. "
     + "Retired: 'Restore etcd' does this itself.",
     DisplayName = "Stop control plane")]
-public sealed class StopControlPlane : NodeActivity, IDisruptsNode
+public sealed class StopControlPlane : NodeActivity, IDisruptsNode, IMayBeExempt
 {
+    Exemption? IMayBeExempt.ExemptionIn(ActivityExecutionContext context) => Exemption.Restore;
+
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
         if (RestoreEtcd.HoldCancel(scope) is { } holding)

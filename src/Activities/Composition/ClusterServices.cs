@@ -7,6 +7,7 @@ using Masterplan.Activities.Drains;
 using Masterplan.Activities.Drills;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Interlocks;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle;
@@ -65,6 +66,7 @@ public static class ClusterServices
         .AddSingleton(provider => new UpgradeReview(provider))
         .AddSingleton<SettingsReview>()
         .AddSingleton<IGate, Gates.Gate>()
+        .AddSingleton<IInterlock>(new InterlockCheck(Interlock.Decide))
         .AddSingleton<IWaitDiagnosis, WaitDiagnosis>()
         .AddSingleton<HostKeys>()
         .AddSingleton(_ => new CertificateFactory(Surroundings.Current.Clock))

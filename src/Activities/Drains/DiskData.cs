@@ -2,6 +2,7 @@ using k8s;
 using k8s.Models;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Steps;
 using Masterplan.Activities.Workloads;
 
 namespace Masterplan.Activities.Drains;
@@ -17,8 +18,9 @@ internal static class DiskData
     public static async Task<List<string>> LossesAsync(
         KubernetesApi api, string name, bool withFolders, CancellationToken cancellationToken)
     {
-        if (await api.NodeAsync(name, cancellationToken) is not { } node)
-            return [];
+        // The data stays on the machine if somebody deletes its Node.
+        var labels = new Dictionary<string, string> { ["kubernetes.io/hostname"] = name };
+        var node = await api.NodeAsync(name, cancellationToken) ?? new() { Metadata = new() { Name = name, Labels = labels } };
 
         var pods = await api.PodsOnAsync(name, cancellationToken);
         var volumes = await api.ItemsAsync("/api/v1/persistentvolumes", cancellationToken);
@@ -29,6 +31,21 @@ internal static class DiskData
 
         var folders = withFolders ? pods.SelectMany(LossesOf) : [];
         return [.. local.Select(volume => LossOf(volume, name)), .. folders];
+    }
+
+    /// <summary>Warns of each loss once in a turn. After a new one, the step must wait until the warning is stored.</summary>
+    public static bool Announce(ActivityExecutionContext context, IEnumerable<string> losses)
+    {
+        const string Property = "NamedLosses";
+        var owner = Turn.Around(context).FirstOrDefault() ?? context;
+        var named = (owner.GetProperty<string>(Property) ?? "").Split('\n');
+        var further = losses.Except(named).ToList();
+        if (further.Count == 0)
+            return false;
+
+        further.ForEach(loss => context.AddExecutionLogEntry("Warning", loss));
+        owner.SetProperty(Property, string.Join('\n', named.Concat(further)));
+        return true;
     }
 
     private static bool IsOn(V1Node node, V1PersistentVolume volume, IEnumerable<V1Pod> pods)

@@ -28,13 +28,20 @@ public sealed class DrainNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrupt
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
+        TurnDrain.Of(scope, name)?.NoteStart();
         var forGood = scope.Context.Get(ForGood);
         if (forGood)
             await ConfirmLossesAsync(scope, name);
 
         // A drained master is rebooted or deleted next.
-        if (await LastApiServer.ObstacleAsync(scope, name) is { } needed)
-            return needed;
+        return await scope.Interlock.ObstacleAsync(scope, name, Stakes.ApiServer)
+            ?? await AdvanceAsync(scope, name, forGood)
+            ?? Progress.Done;
+    }
+
+    /// <summary>Null once the node is drained.</summary>
+    internal static async Task<Progress?> AdvanceAsync(ClusterScope scope, string name, bool forGood)
+    {
         if (await scope.Service<IGate>().PrepareDrainAsync(scope, name) is { } preparing)
             return preparing;
         if (await DrainAdmission.WaitAsync(scope, name) is { } limited)
@@ -44,10 +51,7 @@ public sealed class DrainNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrupt
         var node = forGood
             ? await api.NodeAsync(name, scope.CancellationToken)
             : await NodeDrain.RegisteredAsync(scope, api, name);
-        if (node is null)
-            return Progress.Done;
-
-        return await NodeDrain.AdvanceAsync(scope, api, node, forGood) ?? Progress.Done;
+        return node is null ? null : await NodeDrain.AdvanceAsync(scope, api, node, forGood);
     }
 
     private static async Task ConfirmLossesAsync(ClusterScope scope, string node)
@@ -57,18 +61,18 @@ public sealed class DrainNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrupt
             return;
 
         var losses = await DiskData.LossesAsync(api, node, withFolders: false, scope.CancellationToken);
-        var loss = new DataLoss($"Delete the local volumes of '{node}'", string.Join(' ', losses));
         if (losses.Count > 0)
-            await loss.ConfirmAsync(scope);
+            await DataLoss.OfVolumes(node, losses).ConfirmAsync(scope);
         scope.Context.SetProperty(Confirmed, true);
     }
 
-    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => PreviewAsync(scope, NodeOf(scope), scope.Context.Get(ForGood));
+
+    internal static async Task PreviewAsync(ClusterScope scope, string name, bool forGood)
     {
-        var name = NodeOf(scope);
         await DrainPreview.Of(scope).AddAsync(scope, name);
         FutureCluster.NoteCordon(scope, name, isSet: true);
-        if (!scope.Context.Get(ForGood) || await scope.FindApiServerAsync() is not { } api)
+        if (!forGood || await scope.FindApiServerAsync() is not { } api)
             return;
 
         foreach (var loss in await DiskData.LossesAsync(api, name, withFolders: true, scope.CancellationToken))

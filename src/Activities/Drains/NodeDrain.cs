@@ -36,6 +36,9 @@ internal static class NodeDrain
     public static async Task<Progress?> AdvanceAsync(
         ClusterScope scope, KubernetesApi api, V1Node node, bool forGood = false)
     {
+        // Pods may have arrived since somebody has removed the cordon.
+        if (!node.IsCordoned())
+            ForgetPods(scope.Context);
         await Cordon.AddAsync(scope, api, node);
         var name = node.Metadata.Name;
         var pods = DrainPlan.Leaving(await api.PodsOnAsync(name, scope.CancellationToken));
@@ -43,11 +46,16 @@ internal static class NodeDrain
         if (await BeginAsync(scope, api, name, pods, forGood) is { } announcing)
             return announcing;
 
-        if (!forGood)
-            pods = await SparedReplicas.ExceptAsync(scope, api, pods);
+        var due = forGood ? pods : await SparedReplicas.ExceptAsync(scope, api, pods);
+        if (await EmptyAsync(scope, api, node, due, forGood) is { } evicting)
+            return evicting;
 
-        return await EmptyAsync(scope, api, node, pods, forGood);
+        TurnDrain.Of(scope, name)?.NoteEnd(pods);
+        return null;
     }
+
+    /// <summary>The step's next drain evicts the pods that it finds then.</summary>
+    public static void ForgetPods(ActivityExecutionContext context) => context.SetProperty(FoundProperty, "");
 
     private static async Task<Progress?> EmptyAsync(
         ClusterScope scope, KubernetesApi api, V1Node node, IReadOnlyList<V1Pod> pods, bool forGood)
@@ -148,7 +156,7 @@ internal static class NodeDrain
         ClusterScope scope, KubernetesApi api, string node, IReadOnlyList<V1Pod> pods, bool forGood)
     {
         var context = scope.Context;
-        if (context.GetProperty<string>(FoundProperty) is not null)
+        if (context.GetProperty<string>(FoundProperty) is [_, ..])
             return null;
 
         var losses = forGood
@@ -156,11 +164,9 @@ internal static class NodeDrain
             : [];
         losses.AddRange(DrainPlan.Losses(pods));
         context.SetProperty(FoundProperty, JsonSerializer.Serialize(pods.Select(Identity)));
-        if (losses.Count == 0)
+        if (!DiskData.Announce(context, losses))
             return null;
 
-        foreach (var loss in losses)
-            context.AddExecutionLogEntry("Warning", loss);
 
         var warnings = string.Join(' ', losses);
         return Progress.NotYet($"The drain of '{node}' begins. {warnings}", TimeSpan.Zero);

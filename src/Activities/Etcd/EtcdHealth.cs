@@ -30,20 +30,25 @@ internal static class EtcdObserver
     /// Counts the members that etcd lists, because masters of the spec may be deleted, or have yet to join.
     /// The leaving master may be silent, so it is asked last.
     /// </summary>
-    public static async Task<EtcdHealth> ObserveRestAsync(ClusterScope scope, EtcdCluster cluster, string leaving)
+    public static async Task<EtcdHealth> ObserveRestAsync(ClusterScope scope, EtcdCluster cluster, string leaving, bool isRemoved)
     {
         var held = await scope.HeldAsync();
         var masters = held.MasterAddresses(scope.Plan).OrderBy(master => master.Key == leaving).ToList();
         if (masters.Count == 0)
             return new(HasQuorum: false, AllHealthy: false, "no master has an address", Size: 0, Leader: null);
 
-        var health = await ObserveAsync(
-            cluster, masters, name => scope.OpenAsync(name), held: null, leaving, scope.CancellationToken, isDeletion: true);
+        var health = await AskInOrderAsync(
+            cluster, masters, name => scope.OpenAsync(name), held: null,
+            seen => EtcdVerdict.JudgeRest(seen, leaving, isRemoved), scope.CancellationToken);
         return health with { Summary = EtcdHealth.Naming(scope.Cluster, health.Summary) };
     }
 
-    public static async Task<EtcdHealth> ObserveAsync(EtcdCluster cluster, IReadOnlyList<KeyValuePair<string, string>> masters,
-        Func<string, Task<INode>> open, INode? held, string? except, CancellationToken cancellationToken, bool isDeletion = false)
+    public static Task<EtcdHealth> ObserveAsync(EtcdCluster cluster, IReadOnlyList<KeyValuePair<string, string>> masters,
+        Func<string, Task<INode>> open, INode? held, string? except, CancellationToken cancellationToken) =>
+        AskInOrderAsync(cluster, masters, open, held, seen => EtcdVerdict.Judge(seen, masters.Count, except), cancellationToken);
+
+    private static async Task<EtcdHealth> AskInOrderAsync(EtcdCluster cluster, IReadOnlyList<KeyValuePair<string, string>> masters,
+        Func<string, Task<INode>> open, INode? held, Func<EtcdObservation, EtcdHealth> judge, CancellationToken cancellationToken)
     {
         EtcdHealth? best = null;
         NodeException? unreachable = null;
@@ -53,7 +58,7 @@ internal static class EtcdObserver
             {
                 await using var opened = master.Key == held?.Name ? null : await open(master.Key);
                 var seen = await new EtcdCtl(opened ?? held!, cluster, masters).ObserveAsync(cancellationToken);
-                var health = isDeletion ? EtcdVerdict.JudgeRest(seen, except!) : EtcdVerdict.Judge(seen, masters.Count, except);
+                var health = judge(seen);
                 if (health.HasQuorum)
                     return health;
                 best ??= health;
@@ -124,11 +129,14 @@ public static class EtcdVerdict
     }
 
     /// <summary>
-    /// The members that stay after a deletion. A full etcd still has its quorum, and can be compacted only when its dead members
+    /// The members that stay after a stop. A full etcd still has its quorum, and can be compacted only when its dead members
     /// have left. So its alarm keeps only a master that answers.
     /// </summary>
-    internal static EtcdHealth JudgeRest(EtcdObservation observation, string leaving)
+    internal static EtcdHealth JudgeRest(EtcdObservation observation, string leaving, bool isRemoved = false)
     {
+        if (isRemoved)
+            observation = observation with { Members = [.. observation.Members.Where(member => member.Name != leaving)] };
+
         var isAlive = observation.Members.Any(member => member.Name == leaving && member.Status is not null);
         return Judge(isAlive ? observation : WithoutNoSpace(observation), expectedMembers: 0, leaving);
     }

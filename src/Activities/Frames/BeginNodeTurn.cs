@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Masterplan.Activities.Claims;
+using Masterplan.Activities.Drains;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Frames;
 using Masterplan.Activities.Hooks;
@@ -40,6 +41,8 @@ public sealed class BeginNodeTurn : ClusterActivity, IPreviewed, ISafeguard
         if (scope.Preview is not null)
             return Progress.Done;
 
+        if (await CommandObstacleAsync(scope, node, NodeTurn.RulesOf(turn)) is { } running)
+            return running;
         if (isInLoop && await ChangedWorkerAsync(scope) is { } changing)
             return changing;
         if (await scope.Service<IGate>().NoteBaselineAsync(scope) is { IsDone: false } waiting)
@@ -94,7 +97,7 @@ public sealed class BeginNodeTurn : ClusterActivity, IPreviewed, ISafeguard
         if (node.Role == NodeRole.Worker || rule == QuorumRule.InBody)
             return null;
         if (rule == QuorumRule.WithoutNode)
-            return await NeededMaster.ObstacleAsync(scope, node.Name);
+            return await scope.Interlock.ObstacleAsync(scope, node.Name, Stakes.ControlPlane);
 
         var except = rule == QuorumRule.AllOthers ? node.Name : null;
         foreach (var cluster in EtcdCluster.All)
@@ -105,6 +108,17 @@ public sealed class BeginNodeTurn : ClusterActivity, IPreviewed, ISafeguard
         }
 
         return null;
+    }
+
+    /// <summary>The deletion of its machine ends a command, and neither a repair nor a recovery waits for a silent node.</summary>
+    private static async Task<Progress?> CommandObstacleAsync(ClusterScope scope, PlannedNode node, TurnRules rules)
+    {
+        var deleted = rules.Removes || rules.Replaces ? node.Name : null;
+        if (await UnseenCommand.WaitAsync(scope, command => command.Node != deleted) is not { } running)
+            return null;
+
+        var run = await scope.FootprintAsync();
+        return run.IsRecovery || run.RecoversMasters || run.Does(Duties.RepairWorkers | Duties.RepairMaster) ? null : running;
     }
 
     /// <summary>A bootstrap restarts workers without the lock. The baseline would take such a worker for broken.</summary>

@@ -84,7 +84,7 @@ public abstract class Frame : Activity, IFrame, IUnplanned
             .Select(item => item.Step)
             .OfType<IActivity>()
             .Except(Drawable.Where(step => Drawn.Contains(step.Type)))
-            .FirstOrDefault(step => Safeguards.Mutated.Value != $"{Around}/{step.Id}");
+            .FirstOrDefault();
         return next is null ? EndAsync(context) : ScheduleAsync(context, next);
     }
 }

@@ -86,6 +86,8 @@ public sealed class NodeTurn : Frame, ICatchesFaults
         context.SetProperty(IsNestedKey, outer == node || outer == $"{InputOf(context, "Cluster")}-{node}");
         context.SetProperty(Turn.NodeKey, node);
         context.SetProperty(Turn.ReasonKey, rules.Reason);
+        if (rules.Drains)
+            context.SetProperty(rules.Removes ? Turn.DrainsForGoodKey : Turn.DrainsKey, true);
         NotePurpose(context, rules.LockPurpose);
         return BeginAsync(context);
     }

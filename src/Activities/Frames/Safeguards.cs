@@ -72,12 +72,6 @@ internal static class Safeguards
         [WorkflowIds.SparesLaunch] = new() { NotesBaseline = true, TestsNewNodes = true },
     };
 
-    /// <summary>
-    /// A step that the frames leave out, such as node-reboot/Turn.Gate.
-    /// Only mutation tests set it, to prove that the simulator notices.
-    /// </summary>
-    public static AsyncLocal<string?> Mutated { get; } = new();
-
     public static bool Surround(string workflow) =>
         Turns.ContainsKey(workflow) || Operations.ContainsKey(workflow);
 

@@ -52,8 +52,6 @@ public sealed class WaitForNodeReturn : NodeActivity, IUnplanned, ISafeguard
                 return Progress.NotYet($"{cluster.Id}-etcd: {health.Summary}");
         }
 
-        var own = await scope.ApiServerAsync(name);
-        var isReady = await own.IsReadyAsync(scope.CancellationToken);
-        return isReady ? Progress.Done : Progress.NotYet($"The API server of '{name}' is not ready");
+        return await scope.WaitForApiServerAsync(name) ?? Progress.Done;
     }
 }

@@ -140,7 +140,7 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
 
     private static async Task<Progress?> ObstacleAsync(ClusterScope scope, string master) =>
         await new MasterChange(scope, master).WaitForEtcdAsync()
-        ?? await LastApiServer.ObstacleAsync(scope, master);
+        ?? await scope.Interlock.ObstacleAsync(scope, master, Stakes.ApiServer);
 
     private static async Task<Progress> ContinueAsync(
         ClusterScope scope, AcceptedSettings accepted, List<Trial> trials)
@@ -207,9 +207,12 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
 
     private static ConfigurationFault FaultOf(Trial trial)
     {
-        var outcome = trial.IsHealthy
-            ? "has its old settings back"
-            : $"has not recovered with its old ones either ({trial.Waiting})";
+        var outcome = trial switch
+        {
+            { IsHealthy: true } => "has its old settings back",
+            { IsSilent: true } => $"may still have them, because the way back has failed ({trial.Waiting})",
+            _ => $"has not recovered with its old ones either ({trial.Waiting})",
+        };
         var message = $"Node '{trial.Node}' did not become healthy with its new settings, and {outcome}. "
             + $"The cause: {trial.Failure}";
         return new("", message);

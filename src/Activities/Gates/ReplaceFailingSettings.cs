@@ -65,7 +65,7 @@ public sealed class ReplaceFailingSettings : ClusterActivity, IUnplanned, IOnlyC
             var health = new StartingParts(scope, node);
             var running = await scope.ConfigurationAsync(planned.Name);
 
-            var symptom = (await health.OfUnitsAsync(StartingParts.UnitsOfSettings(running))).FirstOrDefault();
+            var symptom = (await health.OfUnitsAsync(SettingsFiles.UnitsAtRisk(running))).FirstOrDefault();
             foreach (var pod in running.StaticPods)
             {
                 if (symptom is null && await health.OfPodAsync(pod, mayBeStarting: false) is { IsFalse: true } crash)

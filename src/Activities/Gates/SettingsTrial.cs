@@ -1,3 +1,5 @@
+using System.Data.Common;
+using Masterplan.Activities.Driver;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Lifecycle;
@@ -8,6 +10,7 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Settings;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
+using Masterplan.Exoscale;
 
 namespace Masterplan.Activities.Gates;
 
@@ -39,6 +42,9 @@ internal sealed record Trial(string Node, IReadOnlyList<string> EarlierPressures
     /// <summary>Why the new settings failed. From then on, the node returns to its old ones.</summary>
     public string? Failure { get; init; }
 
+    /// <summary>The last look did not get through, so the node may have either settings.</summary>
+    public bool IsSilent { get; init; }
+
     public bool IsHealthy => HealthyLooks >= (Failure is null ? LooksToPass : 1);
 
     public bool IsHopeless => HealthyLooks == 0 && (Looks >= MostLooks || (Failure is null && Crashes >= MostCrashes));
@@ -48,6 +54,7 @@ internal sealed record Trial(string Node, IReadOnlyList<string> EarlierPressures
     public Trial After(Condition? symptom, int looks = 1) => this with
     {
         Looks = Looks + looks,
+        IsSilent = false,
         Crashes = Crashes + (symptom is { IsFalse: true } ? 1 : 0),
         HealthyLooks = symptom is null ? HealthyLooks + 1 : 0,
         Waiting = symptom?.Cause ?? "it has to stay healthy",
@@ -121,10 +128,14 @@ internal sealed class SettingsTrial(ClusterScope scope, PlannedNode planned, Nod
             if (trial is { Failure: null, IsHopeless: true })
                 errors = await new StartingParts(scope, node).ErrorsAsync(symptom!, desired.StaticPods);
         }
+        catch (Exception exception) when (IsOutage(exception) && !SafePoint.IsAwaited(scope.Context))
+        {
+            return trial with { Waiting = exception.Message.TrimEnd('.'), HealthyLooks = 0 };
+        }
         catch (Exception exception) when (Transience.IsTransient(exception))
         {
             var symptom = StartingParts.Starting("", exception.Message.TrimEnd('.'));
-            trial = trial.After(symptom, LooksOf(exception, trial));
+            trial = trial.After(symptom, LooksOf(exception, trial)) with { IsSilent = exception is NodeException };
         }
 
         if (trial is not { Failure: null, IsHopeless: true })
@@ -137,6 +148,10 @@ internal sealed class SettingsTrial(ClusterScope scope, PlannedNode planned, Nod
             Waiting = trial.Waiting,
         };
     }
+
+    /// <summary>The cloud, the database and the other masters say nothing about this node's settings.</summary>
+    private static bool IsOutage(Exception fault) =>
+        Transience.IsTransient(fault) && fault is ExoscaleException or NotYetException or DbException or { InnerException: DbException };
 
     /// <summary>
     /// An only master may be left without its API server, and no other run would bring that back.
@@ -168,57 +183,47 @@ internal sealed class SettingsTrial(ClusterScope scope, PlannedNode planned, Nod
             .Select(name => SettingsInventory.Restoration(node.Name, name));
         await scope.ChangeAsync([.. restorations], () => Task.CompletedTask);
 
-        await scope.UploadAsync(node, [.. changes.Files, .. changes.Units.Select(unit => unit.File)]);
-        await scope.RestartAsync(node, [.. changes.Units.Select(unit => unit.Name)]);
-        await scope.RemoveAsync(node, [.. changes.StaticPods.Select(pod => pod.Manifest.Path)]);
-        await StaticPodChange.StartAsync(scope, node, changes.StaticPods);
+        scope.Preview!.Part<AssumedFiles>().Write(node.Name, before.StaticPods.Select(pod => pod.Manifest));
+        await new NodeDriver(scope, node, after).ConfigureAsync(NodeGoal.Trial, changes, changes.StaticPods);
 
         var stray = SettingsInventory.FilesOf(before).Except(SettingsInventory.FilesOf(after));
         await scope.RemoveAsync(node, [.. stray]);
     }
 
-    /// <summary>The kubelet changes first, then the API server, then the other pods. Each waits until the one before it works.</summary>
+    /// <summary>Null if the node has these settings, and is healthy.</summary>
     private async Task<Condition?> AdvanceAsync(
         INode node, NodeConfiguration desired, NodeConfiguration other, Trial trial)
     {
+        var found = await node.InspectAsync([.. desired.Paths, SettingsInventory.Path], scope.CancellationToken);
+        var changes = NodeChanges.Compare(desired, found);
+        if (changes is not { Files: [], Units: [] })
+            await DeleteCheckpointsAsync(node, desired, other);
+
+        var changing = desired.StaticPods.ExceptBy(other.StaticPods.Select(pod => pod.Uid), pod => pod.Uid).ToList();
+        var driver = new NodeDriver(scope, node, desired);
+        var starting = await driver.ConfigureAsync(NodeGoal.Trial, changes, changing);
+
         var health = new StartingParts(scope, node);
-        await WriteAsync(node, desired, other);
-        if (await health.OfUnitsAsync(StartingParts.UnitsOfSettings(desired)) is [var ofUnit, ..])
+        if (driver.Pending == Act.AwaitUnits && await health.OfUnitsAsync(SettingsFiles.UnitsAtRisk(desired)) is [var ofUnit, ..])
             return ofUnit;
-
-        var changing = desired.StaticPods.ExceptBy(other.StaticPods.Select(pod => pod.Uid), pod => pod.Uid);
-        foreach (var pods in changing.GroupBy(pod => pod.ChangesAlone))
+        foreach (var pod in changing)
         {
-            var starting = await new MasterChange(scope, node.Name).AdvanceAsync(node, [.. pods]);
-            foreach (var pod in pods)
-            {
-                if (await health.OfPodAsync(pod) is { IsFalse: true } crash)
-                    return crash;
-            }
-
-            if (starting is not null)
-                return StartingParts.Starting(NodeUnits.Kubelet, starting.Waiting);
-
-            var changesAlone = pods.Key;
-            if (changesAlone && !await health.IsApiServerReadyAsync())
-                return StartingParts.Starting(StaticPods.ApiServer, $"{StaticPods.ApiServer} is not ready");
+            if (await health.OfPodAsync(pod) is { IsFalse: true } crash)
+                return crash;
         }
+
+        if (driver.Pending == Act.AwaitApiServer)
+            return StartingParts.Starting(StaticPods.ApiServer, $"{StaticPods.ApiServer} is not ready");
+        if (starting is not null)
+            return StartingParts.Starting(NodeUnits.Kubelet, starting.Waiting);
 
         await SettingsInventory.FinishAsync(scope, node, desired);
         return await health.InApiAsync(desired, trial.EarlierPressures);
     }
 
-    private async Task WriteAsync(INode node, NodeConfiguration desired, NodeConfiguration other)
+    /// <summary>The kubelet does not start with the checkpoint of another policy.</summary>
+    private async Task DeleteCheckpointsAsync(INode node, NodeConfiguration desired, NodeConfiguration other)
     {
-        var found = await node.InspectAsync([.. desired.Paths, SettingsInventory.Path], scope.CancellationToken);
-        var changes = NodeChanges.Compare(desired, found);
-        if (changes.Files.Count + changes.Units.Count == 0)
-        {
-            await SettingsInventory.BeginAsync(scope, node, desired);
-            return;
-        }
-
-        // The kubelet does not start with the checkpoint of another policy.
         var mine = desired.Settings.Kubelet.ToJson();
         var others = other.Settings.Kubelet.ToJson();
         var stale = Checkpoints
@@ -227,7 +232,5 @@ internal sealed class SettingsTrial(ClusterScope scope, PlannedNode planned, Nod
             .ToList();
         if (stale.Count > 0)
             await node.DeleteAsync(stale, scope.CancellationToken);
-
-        await ConfigureNode.WriteAndRestartAsync(scope, node, desired, changes);
     }
 }

@@ -18,10 +18,6 @@ internal sealed class StartingParts(ClusterScope scope, INode node)
     /// <summary>A pod counts by its name, even if the node has another manifest than the expected one.</summary>
     public bool IsOfAnyManifest { get; init; }
 
-    /// <summary>The units that settings can break.</summary>
-    public static IEnumerable<string> UnitsOfSettings(NodeConfiguration desired) =>
-        desired.Units.Select(unit => unit.Name).Intersect([SettingsFiles.Unit, NodeUnits.Kubelet]);
-
     public static Condition Starting(string part, string cause) => new Condition($"start/{part}", part).Unknown(cause);
 
     /// <summary>Those that are not active.</summary>

@@ -16,19 +16,25 @@ public sealed class KubernetesApi(string server, HttpClient http) : IDisposable
 
     public string Server { get; } = server;
 
-    public async Task<bool> IsReadyAsync(CancellationToken cancellationToken = default)
+    /// <summary>For the message of a search that has found no ready API server.</summary>
+    internal Readiness? LastReadiness { get; private set; }
+
+    public async Task<bool> IsReadyAsync(CancellationToken cancellationToken = default) =>
+        (await ReadinessAsync(cancellationToken)).IsReady;
+
+    internal async Task<Readiness> ReadinessAsync(CancellationToken cancellationToken)
     {
         using var late = new CancellationTokenSource(TimeSpan.FromSeconds(5), Surroundings.Current.Clock);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
         try
         {
             using var response = await http.GetAsync("/readyz", limit.Token);
-            return response.IsSuccessStatusCode;
+            return LastReadiness = Readiness.Of(response.StatusCode);
         }
         catch (Exception exception) when (exception is HttpRequestException or IOException
             || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested))
         {
-            return false;
+            return LastReadiness = Readiness.Of(exception, Server);
         }
     }
 

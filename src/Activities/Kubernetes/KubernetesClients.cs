@@ -44,6 +44,9 @@ public sealed class KubernetesClients(ClusterSecrets secrets) : IKubernetesClien
         {
             // The answer of a Service comes through the API server, and must not send this client elsewhere.
             AllowAutoRedirect = false,
+
+            // Like SSH, it reaches nodes directly. Proxies refuse this port, and NO_PROXY cannot list future addresses.
+            UseProxy = false,
             ConnectTimeout = TimeSpan.FromSeconds(5),
             PooledConnectionIdleTimeout = TimeSpan.FromSeconds(30),
             SslOptions = new()
@@ -107,6 +110,14 @@ public static class ClusterScopeExtensions
         scope.Service<IKubernetesClients>()
             .At(scope.Cluster, (await scope.InstanceAsync(master)).SshAddress!, scope.Plan.Spec.Kubernetes.ApiPort);
 
+    /// <summary>Null if the master's API server is ready.</summary>
+    internal static async Task<Progress?> WaitForApiServerAsync(this ClusterScope scope, string master)
+    {
+        var api = await scope.ApiServerAsync(master);
+        var readiness = await api.ReadinessAsync(scope.CancellationToken);
+        return readiness.IsReady ? null : Progress.NotYet($"The API server of '{master}' is not ready: {readiness.Error}");
+    }
+
     public static async Task DeleteNodeObjectAsync(this ClusterScope scope, KubernetesApi api, string name)
     {
         // A machine that never joined has no Node object, and one that a preview launches has none yet.
@@ -133,8 +144,17 @@ public static class ClusterScopeExtensions
         return api;
     }
 
-    public static async Task<KubernetesApi> AnyApiServerAsync(this ClusterScope scope) =>
-        await scope.FindApiServerAsync() ?? throw new KubernetesException(NoneIsReady(scope), isTransient: true);
+    public static async Task<KubernetesApi> AnyApiServerAsync(this ClusterScope scope)
+    {
+        if (await scope.FindApiServerAsync() is { } api)
+            return api;
+
+        var message = NoneIsReady(scope);
+        var masters = scope.Preview is null ? (await scope.HeldAsync()).AddressesOf(scope.Plan.Masters).ToList() : [];
+        if (masters is [.., var (last, _)] && (await scope.ApiServerAsync(last)).LastReadiness?.Error is { } error)
+            message += $" The last error: {error}.";
+        throw new KubernetesException(message, isTransient: true);
+    }
 
     internal static string NoneIsReady(this ClusterScope scope) =>
         $"None of the {scope.Plan.Masters.Count} API servers of cluster '{scope.Cluster}' is ready.";

@@ -21,8 +21,8 @@ public sealed class WaitForControlPlane : ClusterActivity, IPreviewed, ISafeguar
         foreach (var master in scope.Plan.Masters)
         {
             var api = await scope.ApiServerAsync(master.Name);
-            if (!await api.IsReadyAsync(scope.CancellationToken))
-                faults.Add($"the API server of '{master.Name}' is not ready");
+            if (await api.ReadinessAsync(scope.CancellationToken) is { Error: { } error })
+                faults.Add($"the API server of '{master.Name}' is not ready ({error})");
         }
 
         return faults.Count == 0 ? null : $"The control plane is not healthy: {string.Join("; ", faults)}";

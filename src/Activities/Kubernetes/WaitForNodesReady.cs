@@ -73,8 +73,8 @@ public sealed class WaitForApiServer : ClusterActivity, IUnplanned
         foreach (var master in masters)
         {
             var api = await scope.ApiServerAsync(master);
-            if (!await api.IsReadyAsync(scope.CancellationToken))
-                missing.Add(master);
+            if (await api.ReadinessAsync(scope.CancellationToken) is { Error: { } error })
+                missing.Add($"{master} ({error})");
         }
 
         return missing.Count == 0

@@ -7,10 +7,7 @@ using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Masters;
 
-/// <summary>
-/// The one way to replace the static pods of a node in service: in turn, and never at the cost of the last API server.
-/// A worker takes the same way, and finds no obstacle.
-/// </summary>
+/// <summary>Steps that run side by side change one master at a time, and only while all of etcd is healthy.</summary>
 internal sealed class MasterChange(ClusterScope scope, string name)
 {
     private string Turn => DisruptionLock.Turn(scope.Run, name);
@@ -42,13 +39,4 @@ internal sealed class MasterChange(ClusterScope scope, string name)
         var text = string.Join("; ", faults);
         return Progress.NotYet($"Node '{name}' waits to be changed until every etcd member is healthy: {text}");
     }
-
-    /// <summary>Null once the node has the new manifest of every pod.</summary>
-    public async Task<Progress?> ReplaceAsync(INode node, IReadOnlyList<StaticPod> pods) =>
-        await LastApiServer.ObstacleAsync(scope, node, pods)
-        ?? await StaticPodChange.ReplaceAsync(scope, node, pods, () => EtcdLeadership.HandOverAsync(scope, node, name));
-
-    /// <summary>Null once all pods run.</summary>
-    public async Task<Progress?> AdvanceAsync(INode node, IReadOnlyList<StaticPod> pods) =>
-        await ReplaceAsync(node, pods) ?? await StaticPodChange.WaitAsync(scope, node, pods);
 }

@@ -18,11 +18,13 @@ public sealed class StopApiServer : NodeActivity, IPreviewed, IDisruptsNode
     private static readonly string[] Pods =
         [StaticPods.ApiServer, StaticPods.ControllerManager, StaticPods.Scheduler];
 
+    private static IEnumerable<string> Manifests => Pods.Select(pod => $"{NodePaths.Manifests}/{pod}.yaml");
+
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
         if (await scope.FindInstanceAsync(name) is not { SshAddress: { } address })
             return Progress.Done;
-        if (await LastApiServer.ObstacleAsync(scope, name) is { } needed)
+        if (await scope.Interlock.ObstacleAsync(scope, name, Stakes.ApiServer) is { } needed)
             return needed;
 
         ControlPlaneClaim.Take(scope.Service<ClaimBook>(), scope.Cluster, scope.Run);
@@ -46,15 +48,16 @@ public sealed class StopApiServer : NodeActivity, IPreviewed, IDisruptsNode
             await StopAsync(scope, NodeOf(scope));
     }
 
-    private static async Task<Progress> StopAsync(ClusterScope scope, string name)
+    internal static List<Change> ChangesOn(string master) =>
+        [.. Manifests.Select(path => Change.Of(Verbs.Remove, Subjects.File, path, master))];
+
+    internal static async Task<Progress> StopAsync(ClusterScope scope, string name)
     {
         await using var node = await scope.OpenAsync(name);
-        var paths = Pods.Select(pod => $"{NodePaths.Manifests}/{pod}.yaml");
-        var manifests = await node.InspectAsync([.. paths], scope.CancellationToken);
+        var manifests = await node.InspectAsync([.. Manifests], scope.CancellationToken);
         await scope.RemoveAsync(node, [.. manifests.Keys]);
 
-        var listening = await node.MustRunAsync(scope.CancellationToken, "ss", "-Hltnp");
-        if (ListeningPort.Find(listening, [scope.Plan.Spec.Kubernetes.ApiPort]) is null)
+        if (!await node.ListensAsync(scope.Plan.Spec.Kubernetes.ApiPort, scope.CancellationToken))
             return Progress.Done;
 
         // Only the kubelet stops a pod whose manifest is gone.

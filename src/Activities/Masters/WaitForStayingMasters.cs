@@ -29,9 +29,8 @@ public sealed class WaitForStayingMasters : MasterRemovalActivity, IPreviewed, I
         foreach (var master in masters.Staying)
         {
             var instance = await scope.InstanceAsync(master);
-            var api = clients.At(scope.Cluster, instance.SshAddress!, scope.Plan.Spec.Kubernetes.ApiPort);
-            if (!await api.IsReadyAsync(scope.CancellationToken))
-                return Progress.NotYet($"The API server of '{master}' is not ready");
+            if (await scope.WaitForApiServerAsync(master) is { } starting)
+                return starting;
         }
 
         return Progress.Done;

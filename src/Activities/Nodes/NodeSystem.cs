@@ -50,6 +50,15 @@ internal static class NodeSystem
         this INode node, IReadOnlyList<string> units, CancellationToken cancellationToken) =>
         node.UnitsOutsideAsync(["active"], units, cancellationToken);
 
+    /// <summary>A member that refuses clients may still vote, so only a closed peer port counts for the static pod.</summary>
+    public static async Task<bool> RunsAsync(this INode node, EtcdCluster etcd, CancellationToken cancellationToken) =>
+        etcd == EtcdCluster.Infra
+            ? await node.UnreadyAsync([NodeUnits.InfraEtcd], cancellationToken) is []
+            : await node.ListensAsync(etcd.PeerPort, cancellationToken);
+
+    public static async Task<bool> ListensAsync(this INode node, int port, CancellationToken cancellationToken) =>
+        ListeningPort.Find(await node.MustRunAsync(cancellationToken, "ss", "-Hltnp"), [port]) is not null;
+
     private static async Task<IReadOnlyList<string>> UnitsOutsideAsync(
         this INode node, string[] accepted, IReadOnlyList<string> units, CancellationToken cancellationToken)
     {
@@ -90,6 +99,11 @@ public sealed record NodeChanges(IReadOnlyList<NodeFile> Files, IReadOnlyList<No
 
     /// <summary>The files on the node, by path.</summary>
     internal IReadOnlyDictionary<string, FileFact> Found { get; init; } = new Dictionary<string, FileFact>();
+
+    internal bool RestartsInfraEtcd => Units.Any(unit => unit.Name == NodeUnits.InfraEtcd);
+
+    /// <summary>Whether this static pod has an old manifest.</summary>
+    internal bool Replaces(string pod) => StaticPods.Any(due => due.Name == pod && Found.ContainsKey(due.Manifest.Path));
 
     public static NodeChanges Compare(NodeConfiguration desired, IReadOnlyDictionary<string, FileFact> actual)
     {

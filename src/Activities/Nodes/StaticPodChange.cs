@@ -19,7 +19,7 @@ internal static class StaticPodChange
             : null;
     }
 
-    /// <summary>Null once the node has the new manifest of every pod. Steps reach it through MasterChange.</summary>
+    /// <summary>Null once the node has the new manifest of every pod. Steps reach it through the node driver.</summary>
     public static async Task<Progress?> ReplaceAsync(
         ClusterScope scope, INode node, IReadOnlyList<StaticPod> pods, Func<Task> beforeEtcdStops)
     {

@@ -15,7 +15,7 @@ namespace Masterplan.Activities.Cloud;
     DisplayName = "Check successor")]
 public sealed class CheckSuccessor : NodeActivity, IPreviewed
 {
-    /// <summary>The Service 'kubernetes' keeps a deleted API server until its lease has expired.</summary>
+    /// <summary>The other API servers still use the master's etcd member, until its connection times out.</summary>
     private const string ApiGap = "Requests to the API can fail for about half a minute after a running master is deleted.";
 
     [Input(

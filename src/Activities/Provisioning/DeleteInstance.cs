@@ -1,6 +1,9 @@
 using Masterplan.Activities.Claims;
 using Masterplan.Activities.Drains;
 using Masterplan.Activities.Ingress;
+using Masterplan.Activities.Interlocks;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Lifecycle.Masters;
 using Masterplan.Activities.Masters;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
@@ -16,9 +19,9 @@ namespace Masterplan.Activities.Cloud;
     "Deletes the instance of a node with its disk. Detaches its volumes first, and keeps them. "
         + "A master waits until both etcd clusters have a quorum without it.",
     DisplayName = "Delete node's instance")]
-public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNode, ISafeguard
+public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNode, ISafeguard, IMayBeExempt
 {
-    private const string IsNeeded = "IsNeeded";
+    private const string LeavingProperty = "LeavingSince";
 
     private static readonly TimeSpan HandoverPatience = TimeSpan.FromMinutes(1);
 
@@ -29,7 +32,9 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
     public Input<bool> ForTeardown { get; set; } = new(false);
 
     /// <summary>While the cluster cannot do without this master, the step is a quorum check.</summary>
-    bool ISafeguard.IsGuarding(ActivityExecutionContext context) => context.GetProperty<bool>(IsNeeded);
+    bool ISafeguard.IsGuarding(ActivityExecutionContext context) => context.GetProperty<bool>(IInterlock.IsNeededKey);
+
+    Exemption? IMayBeExempt.ExemptionIn(ActivityExecutionContext context) => context.Get(ForTeardown) ? Exemption.Teardown : null;
 
     protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node)
     {
@@ -44,10 +49,8 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
         {
             if (await WithdrawAsync(scope, ours.Id) is { IsSettled: false } leaving)
                 return leaving;
-            if (ours.State == InstanceState.Running && !scope.Context.Get(ForTeardown))
+            if (ours.State == InstanceState.Running && await HasSurvivorsAsync(scope, node))
                 await HandOverAsync(scope, node.Name);
-            if (node.Role == NodeRole.Master && !ours.IsLeaving && !await GivesUpQuorumAsync(scope, ours))
-                await RequireQuorumAsync(scope, node.Name);
             return await AdvanceAsync(scope, ours);
         }
 
@@ -63,50 +66,51 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
         var node = NodeOf(scope);
         if (await scope.FindInstanceAsync(node) is { ResourceId: { } id })
             await WithdrawAsync(scope, scope.IsAssumed(node) ? null : Guid.Parse(id));
+        await TurnDrain.PreviewAsync(scope, node);
+        if (!scope.IsAssumed(node) && await HasSurvivorsAsync(scope, scope.Plan.Node(node)) && await ServesApiAsync(scope, node))
+            await scope.ListAsync(StopApiServer.ChangesOn(node));
         await PreviewAsync(scope, node);
     }
 
-    /// <summary>Precedes each request, because a drain or a crash may have taken hours since the last check.</summary>
-    private static async Task RequireQuorumAsync(ClusterScope scope, string master)
+    private static async Task<bool> HasSurvivorsAsync(ClusterScope scope, PlannedNode node) =>
+        node.Role == NodeRole.Master && await Exemption.OfAsync(scope) is [];
+
+    /// <summary>Moves the API's clients and etcd's leader away. A master that does not obey delays its deletion only briefly.</summary>
+    private static async Task HandOverAsync(ClusterScope scope, string master)
     {
-        scope.Context.SetProperty(IsNeeded, true);
-        if (await NeededMaster.ObstacleToDeletionAsync(scope, master) is { } needed)
-            throw new NotYetException(needed.Waiting);
+        const string StopsProperty = "StopsApiServer";
+        await scope.Interlock.PassAsync(scope, [Deleting(master)]);
+        if (await ServesApiAsync(scope, master))
+            scope.Context.SetProperty(StopsProperty, true);
 
-        scope.Context.SetProperty(IsNeeded, false);
-    }
+        var isPatient = TimeSinceFirst(scope.Context, LeavingProperty) < HandoverPatience;
+        if (scope.Context.GetProperty<bool>(StopsProperty))
+            await TryAsync(StopApiServerAsync);
+        await TryAsync(() => EtcdLeadership.HandOverFromPeerAsync(scope, master));
 
-    /// <summary>
-    /// True in a teardown, and in a recovery that has fenced the master and rebuilds etcd.
-    /// The teardowns of early releases lack the input, and a user's run may call either workflow as its child.
-    /// </summary>
-    private async Task<bool> GivesUpQuorumAsync(ClusterScope scope, Instance instance)
-    {
-#if ELSA
-        var workflow = scope.Context.WorkflowExecutionContext.Workflow.Identity.DefinitionId;
-#else
-        var workflow = scope.Context.WorkflowExecutionContext.DefinitionId;
-#endif
-        if (scope.Context.Get(ForTeardown) || QuorumExceptions.Includes(workflow))
-            return true;
-
-        var reach = (await scope.FootprintAsync()).Reach;
-        var isFenced = instance.State is InstanceState.Stopped or InstanceState.Error;
-        return reach == Reach.Final || (reach == Reach.Alone && isFenced);
-    }
-
-    private static async Task HandOverAsync(ClusterScope scope, string node)
-    {
-        try
+        async Task StopApiServerAsync()
         {
-            await EtcdLeadership.HandOverFromPeerAsync(scope, node);
+            if (await StopApiServer.StopAsync(scope, master) is { IsDone: false } stopping)
+                throw NotYetException.Of(stopping);
         }
-        catch (MasterplanException exception) when (!exception.IsTransient
-            || Spent(scope.Context) > HandoverPatience)
+
+        async Task TryAsync(Func<Task> move)
         {
-            // etcd elects another leader by itself.
+            try
+            {
+                await move();
+            }
+            catch (MasterplanException exception) when (!exception.IsTransient || !isPatient)
+            {
+                // Clients find another API server, and etcd elects another leader.
+            }
         }
     }
+
+    private static async Task<bool> ServesApiAsync(ClusterScope scope, string master) =>
+        await scope.NodeAsync(master) is { ConfiguredAt: not null }
+        && await scope.FindInstanceAsync(master) is { SshAddress: not null }
+        && await scope.WaitForApiServerAsync(master) is null;
 
     private async Task<CloudStep> WithdrawAsync(ClusterScope scope, Guid? instance) =>
         scope.Context.Get(ForTeardown)
@@ -144,6 +148,9 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
 
     private static async Task<CloudStep> DeleteAsync(ClusterScope scope, Instance instance)
     {
+        // A machine keeps its protection while its deletion has to wait.
+        if (scope is { Preview: null, Plan.Spec.Protected: true })
+            await scope.Interlock.PassAsync(scope, [Deleting(instance.Name)]);
         await Protection.AllowDeletionAsync(scope, instance);
         return await CloudStep.ChangeAsync(
             scope,

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Interlocks;
 using Masterplan.Activities.Lifecycle.Masters;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
@@ -12,7 +13,7 @@ namespace Masterplan.Activities.Cloud;
 [Activity("Masterplan", "Cloud",
     "Deletes the cluster's resources of one kind. Keeps resources that another cluster uses too.",
     DisplayName = "Delete cloud resources")]
-public sealed class DeleteResources : CloudActivity, IPreviewed
+public sealed class DeleteResources : CloudActivity, IPreviewed, IMayBeExempt
 {
     [Required]
     [Input(DisplayName = "Kind", Description = "The kind of resource.", UIHint = InputUIHints.DropDown,
@@ -35,6 +36,8 @@ public sealed class DeleteResources : CloudActivity, IPreviewed
         DisplayName = "Only unplanned",
         Description = "Deletes only what the cluster's plan no longer has.")]
     public Input<bool> OnlyUnplanned { get; set; } = new(false);
+
+    Exemption? IMayBeExempt.ExemptionIn(ActivityExecutionContext context) => context.Get(OnlyUnplanned) ? null : Exemption.Teardown;
 
     protected override async Task<CloudStep> NextAsync(ClusterScope scope)
     {

@@ -1,4 +1,5 @@
 using Masterplan.Activities.AddOns;
+using Masterplan.Activities.Drains;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Masters;
 using Masterplan.Activities.Nodes;
@@ -22,7 +23,6 @@ public sealed class RebootNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrup
 
     private const string BootIdPath = "/proc/sys/kernel/random/boot_id";
     private const string BootBefore = "BootBefore";
-    private const string IsNeeded = "IsNeeded";
 
     /// <summary>The next reboot takes another Traefik away. But a broken one must not end all reboots.</summary>
     private static readonly TimeSpan IngressPatience = TimeSpan.FromMinutes(10);
@@ -43,7 +43,7 @@ public sealed class RebootNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrup
     public Output<string> Error { get; set; } = default!;
 
     /// <summary>While the cluster cannot do without this master, the step is a quorum check.</summary>
-    bool ISafeguard.IsGuarding(ActivityExecutionContext context) => context.GetProperty<bool>(IsNeeded);
+    bool ISafeguard.IsGuarding(ActivityExecutionContext context) => context.GetProperty<bool>(IInterlock.IsNeededKey);
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
@@ -72,6 +72,7 @@ public sealed class RebootNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrup
         if (!scope.Context.Get(Force) && !await NeedsRebootAsync(scope, node))
             return;
 
+        await TurnDrain.PreviewAsync(scope, node.Name);
         await scope.ListAsync(Reboot(node.Name));
         scope.Preview!.Part<AssumedFiles>().Remove(node.Name, [Flag]);
     }
@@ -104,10 +105,8 @@ public sealed class RebootNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrup
         var shuttingDown = await node.RunAsync(IsShuttingDown, scope.CancellationToken);
         if (shuttingDown.Output.Trim() != "b true")
         {
-            var needed = await NeededMaster.ObstacleAsync(scope, node.Name, node);
-            scope.Context.SetProperty(IsNeeded, needed is not null);
-            if (needed is not null)
-                return needed;
+            // The trial of an update must not begin while its reboot has to wait.
+            await scope.Interlock.PassAsync(scope, [Reboot(node.Name)]);
             if (hasUpdate)
                 await BeginTrialAsync(scope, node);
 

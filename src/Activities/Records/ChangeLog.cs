@@ -74,6 +74,13 @@ public sealed class ChangeLog(IDbContextFactory<ClusterDatabase> databases, Time
             .ToLookup(one => one.Data.Node, one => one.At, StringComparer.Ordinal);
     }
 
+    /// <summary>The nodes on which the run has begun a change since then.</summary>
+    internal async Task<HashSet<string>> NodesSinceAsync(string run, DateTimeOffset since, CancellationToken cancellationToken)
+    {
+        var rows = await RowsAsync(row => row.Run == run && row.At >= since, cancellationToken);
+        return [.. rows.Select(row => ChangeOf(row).Data.Node).OfType<string>()];
+    }
+
     public Task DeleteAsync(string run, CancellationToken cancellationToken = default) => databases.UseAsync(
         database => database.Changes.Where(row => row.Run == run).ExecuteDeleteAsync(cancellationToken), cancellationToken);
 

@@ -104,6 +104,8 @@ internal static class ClaimKinds
     public const string Replicas = "replicas";
     public const string Restarts = "restarts";
     public const string Spares = "spares";
+    public const string Stop = "stop";
+    public const string Commands = "commands";
     public const string Hooks = "hooks";
     public const string Apply = "apply";
 

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Drains;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
@@ -85,6 +86,15 @@ public sealed class RunCommand : NodeActivity, IPreviewed, IGivesVerdict, IMayFa
         RenewDeadline(context);
         await scope.KeepLockAsync();
         return Progress.NotYet($"The command runs on '{name}'");
+    }
+
+    protected override async Task<Progress> ExpireAsync(
+        ActivityExecutionContext context, string last, TimeSpan deadline, Exception? cause, CancellationToken cancellationToken)
+    {
+        var scope = await EnterAsync(context, cancellationToken);
+        var id = CommandUnit.IdOf(context.WorkflowExecutionContext.Id, context.Id);
+        await UnseenCommand.NoteAsync(scope, id, NodeOf(scope), isCancelled: false);
+        return await base.ExpireAsync(context, last, deadline, cause, cancellationToken);
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope)

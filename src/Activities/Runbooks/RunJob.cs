@@ -1,5 +1,6 @@
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;

@@ -10,11 +10,23 @@ internal interface ILossApprovals
     /// Throws <see cref="NotYetException"/> while a person has to decide. A no ends the run.
     /// </summary>
     Task RequireAsync(ClusterScope scope, DataLoss loss);
+
+    /// <summary>The consent with which the run has started, or has passed a 'Wait for approval'.</summary>
+    Task<LossConsent> ConsentAsync(string instance, CancellationToken cancellationToken);
 }
 
 /// <summary>An operation asks once for each subject, however many of its steps cause the loss.</summary>
 internal sealed record DataLoss(string Subject, string Text)
 {
+    /// <summary>The sentences that a plan has for this loss. A further one needs a further answer.</summary>
+    public IReadOnlyList<string> Items { get; init; } = [];
+
+    public static DataLoss Of(string subject, params IReadOnlyList<string> items) =>
+        new(subject, string.Join(' ', items)) { Items = items };
+
+    public static DataLoss OfVolumes(string node, IReadOnlyList<string> items) =>
+        Of($"Delete the local volumes of '{node}'", items);
+
     public static DataLoss OfEtcd(ClusterScope scope, string source) => new(
         $"Replace the data of cluster '{scope.Cluster}'",
         $"The cluster continues with {source}. Later changes are lost.");

@@ -8,8 +8,8 @@ internal interface IGenerations
     /// <summary>Only reads. A cloud or bucket that does not answer is no obstacle.</summary>
     Task CheckAsync(ClusterScope scope);
 
-    /// <summary>Outdates all copies of the records. It needs the cloud.</summary>
-    Task BeforeChangeAsync(ClusterScope scope);
+    /// <summary>Outdates all copies of the records. It needs the cloud, unless the change has begun.</summary>
+    Task BeforeChangeAsync(ClusterScope scope, Func<Task<bool>>? hasBegun = null);
 
     /// <summary>Gives changed records their own generation, and copies them to the bucket.</summary>
     Task SettleAsync(ClusterScope scope);

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Driver;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Masters;
 using Masterplan.Activities.Nodes;
@@ -31,7 +32,7 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
         if (isInService && scope.Plan.Node(name).Role == NodeRole.Worker)
             return await ChangeWorkerAsync(scope, node, desired, changes);
 
-        await ApplyAsync(scope, node, desired, changes);
+        await new NodeDriver(scope, node, desired).ConfigureAsync(NodeGoal.NewNode, changes);
         var isJoining = !isInService && memory.EtcdJoins is not null;
         var early = changes.StaticPods
             .Where(pod => !isJoining || pod.Name == StaticPods.Etcd)
@@ -53,12 +54,10 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
         var (desired, changes) = await CompareAsync(scope, node);
         var memory = await scope.NodeAsync(name);
 
-        await ApplyAsync(scope, node, desired, changes);
-        if (memory.ConfiguredAt is not null && Disrupts(scope.Plan.Node(name), changes))
-            await new MasterChange(scope, name).ReplaceAsync(node, desired.StaticPods);
-        else if (memory.ConfiguredAt is not null)
-            await RestartPodsAsync(scope, node, desired, changes);
-        else
+        var ofRole = scope.Plan.Node(name).Role == NodeRole.Master ? NodeGoal.Master : NodeGoal.Worker;
+        var goal = memory.ConfiguredAt is null ? NodeGoal.NewNode : ofRole;
+        await new NodeDriver(scope, node, desired).ConfigureAsync(goal, changes);
+        if (goal == NodeGoal.NewNode)
             await WriteAsync(scope, node, changes.StaticPods);
 
         // The API of a new cluster stays empty for the rest of the preview.
@@ -126,9 +125,8 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
             return WaitInQueue(scope, queued);
 
         scope.Context.SetProperty(IsQueued, false);
-        await ApplyAsync(scope, node, desired, changes);
         await RememberAsync(scope, node.Name);
-        if (await RestartPodsAsync(scope, node, desired, changes) is { } replacing)
+        if (await new NodeDriver(scope, node, desired).ConfigureAsync(NodeGoal.Worker, changes) is { } replacing)
             return replacing;
         if (restarts)
             return Progress.NotYet($"Node '{node.Name}' restarts its programs");
@@ -143,23 +141,13 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
         return queued;
     }
 
-    private static async Task<Progress?> RestartPodsAsync(
-        ClusterScope scope, INode node, NodeConfiguration desired, NodeChanges changes)
-    {
-        var others = changes.StaticPods.Where(pod => pod != desired.Haproxy);
-        await StaticPodChange.StartAsync(scope, node, [.. others]);
-        return await new HaproxyChange(scope, node, desired).RestartAsync(changes);
-    }
-
     private static bool HasOtherContent(NodeFile file, Dictionary<string, FileFact> found) =>
         found.TryGetValue(file.Path, out var fact) && fact.Sha256 != file.Fact.Sha256;
 
     private static bool Disrupts(PlannedNode node, NodeChanges changes) =>
-        node.Role == NodeRole.Master && (changes.StaticPods.Count > 0 || RestartsEtcd(changes));
+        node.Role == NodeRole.Master && (changes.StaticPods.Count > 0 || changes.RestartsInfraEtcd);
 
-    /// <summary>
-    /// Static pods change in the order of <see cref="RankOf"/>, and only while every etcd member is healthy.
-    /// </summary>
+    /// <summary>A master changes only while every etcd member is healthy.</summary>
     private static async Task<Progress> ChangeInTurnAsync(
         ClusterScope scope, INode node, NodeConfiguration desired, NodeChanges changes)
     {
@@ -185,45 +173,20 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
             return obstacle;
         }
 
-        if (await LastApiServer.ObstacleAsync(scope, node, changes.StaticPods) is { } needed)
+        var driver = new NodeDriver(scope, node, desired);
+        if (await driver.ObstacleAsync() is { } needed)
         {
             await change.EndTurnAsync();
             return needed;
         }
 
-        return await AdvanceAsync(scope, change, node, desired, changes);
-    }
-
-    private static async Task<Progress> AdvanceAsync(
-        ClusterScope scope, MasterChange change, INode node, NodeConfiguration desired, NodeChanges changes)
-    {
-        // Files must exist before pods restart, and infra-etcd must run again before a pod stops.
-        await ApplyAsync(scope, node, desired, changes);
-        if (RestartsEtcd(changes))
-            return Progress.NotYet($"infra-etcd on '{node.Name}' is restarting");
-
-        foreach (var pods in desired.StaticPods.OrderBy(RankOf).GroupBy(RankOf))
-        {
-            if (await change.AdvanceAsync(node, [.. pods]) is { } waiting)
-                return waiting;
-        }
+        if (await driver.ConfigureAsync(NodeGoal.Master, changes) is { } changing)
+            return changing;
 
         await RememberAsync(scope, node.Name);
         await change.EndTurnAsync();
         return Progress.Done;
     }
-
-    /// <summary>
-    /// kube-proxy empties the chain of an API server that stops. A new kube-proxy would take that chain
-    /// for complete (kubernetes/kubernetes#130119), so it has to start before.
-    /// </summary>
-    private static int RankOf(StaticPod pod) => pod.Name switch
-    {
-        StaticPods.Etcd => 0,
-        StaticPods.KubeProxy => 1,
-        StaticPods.ApiServer => 2,
-        _ => 3,
-    };
 
     /// <summary>
     /// New masters join through this node. Asking members that do not run yet would keep it busy.
@@ -244,73 +207,15 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
     /// </summary>
     private static async Task<bool> TakesAwayAsync(ClusterScope scope, INode node, NodeChanges changes)
     {
-        if (RestartsEtcd(changes))
-        {
-            var state = await node.RunAsync(
-                new(["systemctl", "is-active", NodeUnits.InfraEtcd]), scope.CancellationToken);
-            return state.Output.Trim() == "active";
-        }
+        if (changes.RestartsInfraEtcd)
+            return await node.RunsAsync(EtcdCluster.Infra, scope.CancellationToken);
 
         if (changes.StaticPods is not [var pod, ..])
             return false;
-        if (pod.Name == StaticPods.Etcd && !await RunsEtcdAsync(scope, node))
+        if (pod.Name == StaticPods.Etcd && !await node.RunsAsync(EtcdCluster.Kubernetes, scope.CancellationToken))
             return false;
 
-        var found = await node.InspectAsync([pod.Manifest.Path], scope.CancellationToken);
-        return found.Count > 0;
-    }
-
-    /// <summary>A member that refuses clients may still vote, so only a closed peer port counts.</summary>
-    private static async Task<bool> RunsEtcdAsync(ClusterScope scope, INode node)
-    {
-        var listening = await node.MustRunAsync(scope.CancellationToken, "ss", "-Hltnp");
-        return ListeningPort.Find(listening, [EtcdCluster.Kubernetes.PeerPort]) is not null;
-    }
-
-    private static bool RestartsEtcd(NodeChanges changes) =>
-        changes.Units.Any(unit => unit.Name == NodeUnits.InfraEtcd);
-
-    private static async Task ApplyAsync(
-        ClusterScope scope, INode node, NodeConfiguration desired, NodeChanges changes)
-    {
-        await WriteAndRestartAsync(scope, node, desired, changes);
-        if (changes.HasInventory)
-            await SettingsInventory.FinishAsync(scope, node, desired);
-    }
-
-    /// <summary>Changes files and units, but no static pod.</summary>
-    internal static async Task WriteAndRestartAsync(
-        ClusterScope scope, INode node, NodeConfiguration desired, NodeChanges changes)
-    {
-        changes = await new HaproxyChange(scope, node, desired).ReloadAsync(changes);
-        if (changes.HasInventory)
-            await SettingsInventory.BeginAsync(scope, node, desired);
-
-        var units = changes.Units.Select(unit => unit.File).ToList();
-        if (units.Count > 0)
-            await node.UploadAsync(
-                [.. changes.Units.Select(unit => unit.RestartDue)], scope.CancellationToken);
-        await scope.UploadAsync(node, [.. changes.Files, .. units]);
-        if (units.Count > 0)
-            await node.MustRunAsync(scope.CancellationToken, "systemctl", "daemon-reload");
-
-        var names = desired.Units.Select(unit => unit.Name).ToList();
-        var disabled = await node.DisabledAsync(names, scope.CancellationToken);
-        if (disabled.Count > 0)
-            await node.MustRunAsync(
-                scope.CancellationToken, ["systemctl", "enable", "--no-reload", .. disabled]);
-
-        var stopped = units.Count < names.Count
-            ? await node.StoppedAsync(names, scope.CancellationToken)
-            : [];
-        var toRestart = changes.Units.Select(unit => unit.Name).Union(stopped).OrderBy(names.IndexOf);
-        await scope.RestartAsync(node, [.. toRestart]);
-        if (units.Count > 0)
-            await node.DeleteAsync(
-                [.. changes.Units.Select(unit => unit.RestartDue.Path)], scope.CancellationToken);
-
-        var stray = await node.StrayPathsAsync(desired, scope.CancellationToken);
-        await scope.RemoveAsync(node, stray);
+        return changes.Replaces(pod.Name);
     }
 
     private static async Task RememberAsync(ClusterScope scope, string name)

@@ -8,7 +8,9 @@ internal static class Causes
     public const string CloudCredentials = "cloud-credentials";
     public const string CloudUnavailable = "cloud-unavailable";
     public const string EtcdFull = "etcd-full";
+    public const string MasterAway = "master-away";
     public const string MissedStage = "missed-stage";
+    public const string NotDrained = "not-drained";
     public const string NotLaunched = "not-launched";
 
     /// <summary>The types of the step and of its fault say all that is known.</summary>

@@ -171,7 +171,10 @@ public abstract partial class DurableActivity : Activity
             && state.Spent - state.ItemBeganAt + delay > deadline;
         state = await DiagnoseAsync(context, state, isExpired);
         if (isExpired)
-            return await ExpireAsync(context, state.Shown, deadline, failure, context.CancellationToken);
+        {
+            var cause = progress is { Cause: not null } ? NotYetException.Of(progress) : failure;
+            return await ExpireAsync(context, state.Shown, deadline, cause, context.CancellationToken);
+        }
         context.JournalData.Remove(Progress.NeedsCommandKey);
         if (progress is { NeedsCommand: true })
             context.JournalData[Progress.NeedsCommandKey] = true;
@@ -232,6 +235,20 @@ public abstract partial class DurableActivity : Activity
     /// <summary>How long the step has taken before this attempt.</summary>
     internal static TimeSpan Spent(ActivityExecutionContext context) => Read(context)?.Spent ?? TimeSpan.Zero;
 
+    /// <summary>The step's time since the first call with this property.</summary>
+    internal static TimeSpan TimeSinceFirst(ActivityExecutionContext context, string property)
+    {
+        var spent = Spent(context);
+        var stored = context.GetProperty<string>(property);
+        var since = stored is null ? spent : TimeSpan.Parse(stored, CultureInfo.InvariantCulture);
+
+        // A retry counts from zero again.
+        if (since > spent)
+            since = spent;
+        context.SetProperty(property, $"{since}");
+        return spent - since;
+    }
+
     private static AttemptState? Read(ActivityExecutionContext context) =>
         context.GetProperty<string>(StateProperty) is { } json ? JsonSerializer.Deserialize<AttemptState>(json) : null;
 }
@@ -240,6 +257,8 @@ public abstract partial class DurableActivity : Activity
 internal sealed class NotYetException(string waiting) : MasterplanException(waiting, isTransient: true)
 {
     public Progress Progress { get; init; } = Progress.NotYet(waiting);
+
+    public static NotYetException Of(Progress progress) => new(progress.Waiting) { Progress = progress, Cause = progress.Cause };
 }
 
 public sealed class NotInTimeException(string message, Exception? inner = null)
@@ -306,6 +325,9 @@ public sealed record Progress(bool IsDone, string Waiting = "", TimeSpan? Delay 
 
     /// <summary>The step's deadline does not end this wait.</summary>
     internal bool IsUnlimited { get; init; }
+
+    /// <summary>One of <see cref="Causes"/>, for the incident at the deadline.</summary>
+    internal string? Cause { get; init; }
 
     /// <summary>Done, with a bad verdict.</summary>
     internal static Progress No(BadOutcome outcome) => Done with { BadOutcome = outcome };

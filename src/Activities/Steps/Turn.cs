@@ -13,6 +13,11 @@ internal static class Turn
     /// <summary>The workflows that a turn calls, directly or not, get its node as this input.</summary>
     public const string CallerInput = "InTurnOf";
 
+    /// <summary>A turn that must drain its node has one of these properties.</summary>
+    public const string DrainsKey = "Drains";
+
+    public const string DrainsForGoodKey = "DrainsForGood";
+
     public const string OfRunbook = "runbook";
 
     /// <summary>The turns of release 0.4.0 have no reason, and all belong to runbooks.</summary>
@@ -28,6 +33,20 @@ internal static class Turn
     public static string? NodeOf(ActivityExecutionContext context) => Find(context, NodeKey);
 
     public static string? ClusterOf(ActivityExecutionContext context) => Find(context, ClusterKey);
+
+    /// <summary>The turns around this step in its own workflow, from the innermost.</summary>
+    public static IEnumerable<ActivityExecutionContext> Around(ActivityExecutionContext context)
+    {
+        for (var owner = context.ParentActivityExecutionContext; owner is not null; owner = owner.ParentActivityExecutionContext)
+        {
+            if (owner.GetProperty<string>(NodeKey) is not null)
+                yield return owner;
+        }
+    }
+
+    /// <summary>The turn may have the name as it was typed, such as worker-1.</summary>
+    public static bool IsOf(ActivityExecutionContext turn, string cluster, string node) =>
+        turn.GetProperty<string>(NodeKey) is var typed && (typed == node || $"{cluster}-{typed}" == node);
 
     private static string? Find(ActivityExecutionContext context, string key)
     {

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Driver;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Masters;
@@ -37,7 +38,7 @@ public sealed class ChangeControlPlane : ClusterActivity, IPreviewed, IOnlyChang
 
         if (await scope.TakeLockAsync(scope.Run, $"changing the control plane to {build}") is var holding && holding.Owner != scope.Run)
             return Progress.NotYet($"Run '{holding.Owner}' holds the disruption lock, for {holding.Purpose}");
-        if (programs.Contains(StaticPods.ApiServer) && await LastApiServer.ObstacleAsync(scope, next) is { } needed)
+        if (programs.Contains(StaticPods.ApiServer) && await scope.Interlock.ObstacleAsync(scope, next, Stakes.ApiServer) is { } needed)
             return needed;
         scope.Save(record.With(next, programs, build));
         return Progress.NotYet($"Node '{next}' gets {string.Join(" and ", programs)} {build}", TimeSpan.Zero);
@@ -51,8 +52,8 @@ public sealed class ChangeControlPlane : ClusterActivity, IPreviewed, IOnlyChang
             var (record, build) = AimOf(scope);
             scope.Save(record.With(master.Name, programs, build));
             await using var node = await scope.OpenAsync(master.Name);
-            var pods = (await scope.ConfigurationAsync(master.Name)).StaticPods.Where(pod => programs.Contains(pod.Name));
-            await new MasterChange(scope, node.Name).ReplaceAsync(node, [.. pods]);
+            var desired = await DesiredAsync(scope, master.Name, programs);
+            await new NodeDriver(scope, node, desired).ReplaceAsync(desired.StaticPods);
         }
     }
 
@@ -81,19 +82,24 @@ public sealed class ChangeControlPlane : ClusterActivity, IPreviewed, IOnlyChang
     {
         await using var node = await scope.OpenAsync(master);
         await OutdatedRecords.AdoptKeysAsync(scope, node);
-        var desired = await scope.ConfigurationAsync(master);
-        desired = desired with { StaticPods = [.. desired.StaticPods.Where(pod => programs.Contains(pod.Name))] };
-        if (await new MasterChange(scope, node.Name).AdvanceAsync(node, desired.StaticPods) is { } changing)
+        var desired = await DesiredAsync(scope, master, programs);
+        if (await new NodeDriver(scope, node, desired).ReplaceAsync(desired.StaticPods) is { } changing)
             return changing;
-        var isServing = await IsServingAsync(scope, master);
+        var starting = await scope.WaitForApiServerAsync(master);
         if (programs.Contains(StaticPods.ApiServer))
-            return isServing ? null : Progress.NotYet($"The API server {build} of '{master}' is not ready");
+            return starting;
         // A rollback reaches a broken API server only after its controllers.
-        if (!isServing && scope.FindUpgrade()!.Phase == UpgradePhase.RollingBack)
+        if (starting is not null && scope.FindUpgrade()!.Phase == UpgradePhase.RollingBack)
             return null;
         return await new StartingParts(scope, node).OfMirrorsAsync(desired) is { } symptom
             ? Progress.NotYet($"On '{master}', {symptom.Cause} with {build}")
             : null;
+    }
+
+    private static async Task<NodeConfiguration> DesiredAsync(ClusterScope scope, string master, List<string> programs)
+    {
+        var all = await scope.ConfigurationAsync(master);
+        return all with { StaticPods = [.. all.StaticPods.Where(pod => programs.Contains(pod.Name))] };
     }
 
     private static async Task<bool> IsServingAsync(ClusterScope scope, string master) =>

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Driver;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
@@ -25,7 +26,7 @@ public sealed class PrepareNodes : ClusterActivity, IPreviewed
         ClusterScope scope, IEnumerable<PlannedNode> nodes, string targetVersion)
     {
         var version = KubernetesVersion.Parse(targetVersion);
-        var kubelet = await KubeletAsync(scope, version);
+        var kubelet = await UnitChange.KubeletAsync(scope, version);
         return await scope.OnEachAsync(nodes, async node =>
         {
             var configuration = await scope.ConfigurationAsync(node.Name, version);
@@ -42,21 +43,4 @@ public sealed class PrepareNodes : ClusterActivity, IPreviewed
             return null;
         });
     }
-
-    /// <summary>A missing or damaged download is repeated before it replaces the working kubelet.</summary>
-    internal static async Task InstallKubeletAsync(ClusterScope scope, INode node, KubernetesVersion version)
-    {
-        var prepared = await KubeletAsync(scope, version);
-        await NodeBinaries.FetchAsync(scope, node, prepared);
-
-        var installed = $"{NodePaths.Binaries}/kubelet";
-        await scope.ChangeAsync(
-            [Change.Of(Verbs.Write, Subjects.File, installed, node.Name)],
-            () => node.MustRunAsync(scope.CancellationToken, "mv", "-T", prepared.Path, installed));
-    }
-
-    private static Task<NodeArtifact> KubeletAsync(ClusterScope scope, KubernetesVersion version) =>
-        NodeBinaries.ArtifactAsync(scope, NodeArtifacts.KubeletUrl(version), KubeletPath(version));
-
-    internal static string KubeletPath(KubernetesVersion version) => $"{NodePaths.Downloads}/kubelet-{version}";
 }

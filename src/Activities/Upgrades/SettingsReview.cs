@@ -1,3 +1,4 @@
+using Masterplan.Activities.Driver;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Nodes.Files;
@@ -82,7 +83,7 @@ public sealed class SettingsReview(
         var url = NodeArtifacts.KubeletUrl(version);
         var checksum = await pins.ResolveAsync(plan, url, token);
         var download = NodeArtifacts.Download(plan.Spec, url);
-        var artifact = new NodeArtifact(download, checksum, PrepareNodes.KubeletPath(version))
+        var artifact = new NodeArtifact(download, checksum, UnitChange.KubeletPath(version))
         {
             Login = secrets.MirrorLogin(plan),
         };

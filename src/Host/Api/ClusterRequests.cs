@@ -1,5 +1,6 @@
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Claims;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Clusters.Steering;
@@ -33,6 +34,8 @@ internal sealed class ClusterRequests(ClusterRuns runs, IWorkflowDefinitions def
     {
         var cluster = input.Cluster;
         context.Concerns(cluster);
+        if (context.Request.Query[LossApprovals.ConsentKey] is [{ } accepted])
+            start.Input[LossApprovals.ConsentKey] = accepted;
         try
         {
             var same = context.Request.Query["rejoin"] == "true"

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Scopes;
 using Masterplan.Host.Api;
 using Masterplan.Host.Clusters.Bootstrap;
 using Masterplan.Host.Clusters.Operations;
@@ -9,6 +10,9 @@ namespace Masterplan.Host.Commands;
 /// <summary>Asks in a terminal before a run destroys something, costs money or changes the version.</summary>
 internal sealed class Confirmation(HostClient host, ParseResult parsed, Operation operation, RunInput input)
 {
+    /// <summary>The losses that the question has listed. Without a question, all are accepted.</summary>
+    public LossConsent Accepted { get; private set; } = LossConsent.All;
+
     private string Cluster => input.Cluster;
 
     private bool MayAsk => !parsed.GetValue(CommonOptions.Yes) && !parsed.GetValue(CommonOptions.Json) && Question.HasTerminal;
@@ -33,6 +37,7 @@ internal sealed class Confirmation(HostClient host, ParseResult parsed, Operatio
         {
             var path = parsed.ClusterPath($"/dry-run/{operation.Id}");
             var plan = await host.PostAsync<RunPreview>(path, input.ToRequest(), cancellationToken);
+            Accepted = LossConsent.Of(plan.Losses);
             var title = $"Plan of the {operation.Command} of cluster '{Cluster}'{CloudName.Suffix(plan.Cloud)}.";
             return [title, .. PlanText.Lines(plan, parsed.GetValue(CommonOptions.Verbose))];
         }
@@ -60,6 +65,8 @@ internal sealed class Confirmation(HostClient host, ParseResult parsed, Operatio
             await Console.Error.WriteLineAsync($"Warning: {warning}");
         if (!MayAsk || IsUnderWay(known))
             return null;
+        if (preview is not null)
+            Accepted = LossConsent.Of(preview.Losses);
         if (preview is { Losses.Count: > 0 })
             return new(preview.Losses);
 
@@ -80,6 +87,7 @@ internal sealed class Confirmation(HostClient host, ParseResult parsed, Operatio
             if (!await question.AskAsync(cancellationToken))
                 return false;
             accepted = [.. accepted, .. losses];
+            Accepted = LossConsent.Of(accepted);
         }
 
         return true;

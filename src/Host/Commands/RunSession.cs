@@ -2,6 +2,7 @@ using System.Net.ServerSentEvents;
 using System.Threading.Channels;
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Api;
+using Masterplan.Host.Clusters.Claims;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Setup;
@@ -29,9 +30,13 @@ internal sealed class RunSession(HostClient host, ParseResult parsed)
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Works, CloudNeed.Always, cancellationToken);
         host.Patience = operation.LongestCheck ?? host.Patience;
         var session = new RunSession(host, parsed);
-        if (!await new Confirmation(host, parsed, operation, input).IsGivenAsync(cancellationToken))
+        var confirmation = new Confirmation(host, parsed, operation, input);
+        if (!await confirmation.IsGivenAsync(cancellationToken))
             return ExitCodes.Cancelled;
-        var answer = await host.PostAsync<JsonObject>($"workflows/{operation.Id}?rejoin=true", input.ToRequest(), cancellationToken);
+
+        // An older server refuses an unknown input, but ignores an unknown parameter.
+        var consent = confirmation.Accepted.CoversAll ? "" : $"&{LossApprovals.ConsentKey}={confirmation.Accepted}";
+        var answer = await host.PostAsync<JsonObject>($"workflows/{operation.Id}?rejoin=true{consent}", input.ToRequest(), cancellationToken);
         var (run, isRejoined) = (answer["run"]!.ToString(), answer["rejoined"]!.GetValue<bool>());
         if (isRejoined && input.Webhook.Length > 0)
             await Console.Error.WriteLineAsync(

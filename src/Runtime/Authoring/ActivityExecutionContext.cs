@@ -31,6 +31,8 @@ public sealed partial class ActivityExecutionContext
     /// <summary>Survives restarts, so you can derive other ids from it.</summary>
     public string Id => State.Id;
 
+    public DateTimeOffset StartedAt => State.StartedAt ?? WorkflowExecutionContext.Now;
+
     public WorkflowExecutionContext WorkflowExecutionContext { get; }
 
     public Activity Activity => ActivityNode.Activity;

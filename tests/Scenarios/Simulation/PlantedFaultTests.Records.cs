@@ -33,7 +33,7 @@ public sealed partial class PlantedFaultTests
     {
         public Task CheckAsync(ClusterScope scope) => real.CheckAsync(scope);
 
-        public Task BeforeChangeAsync(ClusterScope scope) => real.CheckAsync(scope);
+        public Task BeforeChangeAsync(ClusterScope scope, Func<Task<bool>>? hasBegun) => real.CheckAsync(scope);
 
         public Task SettleAsync(ClusterScope scope) => real.SettleAsync(scope);
     }
@@ -42,7 +42,7 @@ public sealed partial class PlantedFaultTests
     {
         public Task CheckAsync(ClusterScope scope) => Task.CompletedTask;
 
-        public Task BeforeChangeAsync(ClusterScope scope) =>
+        public Task BeforeChangeAsync(ClusterScope scope, Func<Task<bool>>? hasBegun) =>
             Record.ExceptionAsync(() => real.BeforeChangeAsync(scope)).AsTask();
 
         public Task SettleAsync(ClusterScope scope) => real.SettleAsync(scope);

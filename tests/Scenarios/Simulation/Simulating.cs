@@ -16,7 +16,10 @@ internal static class Simulating
 
     public static SimulationSetup Setup(params IEnumerable<JsonNode> workflows) => new(
         (arguments, token) => CommandRunner.RunAsync(Root, arguments, token),
-        [.. workflows.Select(one => new WorkflowFile($"{one["definitionId"]}.json", one.ToJsonString()))]);
+        [.. workflows.Select(one => new WorkflowFile($"{one["definitionId"]}.json", one.ToJsonString()))])
+    {
+        Plant = FrameMutation.Plant,
+    };
 
     public static Task<Outcome> PlayAsync(History history, params IEnumerable<JsonNode> workflows) =>
         Task.Run(() => Life.PlayAsync(history, Setup(workflows)));
@@ -49,7 +52,7 @@ internal static class Simulating
     {
         if (id.Contains('.'))
         {
-            Safeguards.Mutated.Value = $"{workflow["definitionId"]}/{id}";
+            FrameMutation.Mark(workflow, id);
             return workflow;
         }
 
@@ -69,7 +72,6 @@ internal static class Simulating
         var key = $"seed {history.Seed} at {history.Start:O}\n{SpecWriter.Write(history.Spec)}";
         var prepared = await PreparedClusters.FindAsync(key, folder => Task.Run(async () =>
         {
-            Safeguards.Mutated.Value = null;
             var outcome = await Life.PrepareAsync(history, Setup(), folder);
             outcome.Violation.ShouldBeNull(outcome.Told());
             return new PreparedCluster(folder, Age: TimeSpan.Zero, LastSeed: 0);

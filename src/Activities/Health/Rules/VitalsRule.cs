@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Rules;
+using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Notifications;
 
@@ -10,7 +11,7 @@ using Masterplan.Activities.Notifications;
 namespace Masterplan.Activities.Health.Rules;
 
 /// <summary>Each node can write files, start pods, and reach the endpoints of every Service.</summary>
-internal sealed partial class VitalsRule : IHealthRule
+internal sealed class VitalsRule : IHealthRule
 {
     public SnapshotParts Needs => SnapshotParts.Drift;
 
@@ -51,7 +52,7 @@ internal sealed partial class VitalsRule : IHealthRule
             "no-runtime" => OfRuntime(Of(kind, "containerd", node), subjects[0]),
             "no-pause" => OfPause(snapshot, Of(kind, "containerd", node)),
             "no-plugin" => OfPlugin(Of(kind, "cni", node), subjects[0]),
-            "empty-chain" => OfChains(snapshot, Of(kind, StaticPods.KubeProxy, node), subjects),
+            EmptyChain.Kind => OfChains(snapshot, Of(kind, StaticPods.KubeProxy, node), subjects),
             _ => null,
         };
     }
@@ -105,18 +106,12 @@ internal sealed partial class VitalsRule : IHealthRule
         return NodeRemedies.Prepend(limit, restart, "restores a limit that was lowered");
     }
 
-    /// <summary>
-    /// A new kube-proxy writes the chains that it does not find, and other Services keep their rules.
-    /// </summary>
     private static Condition OfChains(ClusterSnapshot snapshot, Condition proxy, List<string> lines)
     {
         var node = proxy.Node!;
-        var chains = lines.Select(line => Chain().Match(line)).Where(match => match.Success).ToList();
-        var services = chains.Select(chain => chain.Groups["service"].Value).Distinct().ToList();
-        var commands = chains
-            .Select(chain =>
-                chain.Result("crictl exec ${proxy} nft rename chain ip kube-proxy ${name} ${name}-empty"))
-            .Append("pkill -KILL -x kube-proxy")
+        var chains = EmptyChain.Parse(lines);
+        var services = chains.Select(chain => chain.Service).Distinct().ToList();
+        var commands = EmptyChain.RemedyFor(chains)
             .Select(command => NodeRemedies.OnNode(snapshot, node, command))
             .ToList();
         var listed = string.Join(", then ", commands.Select(command => $"`masterplan {command}`"));
@@ -126,8 +121,4 @@ internal sealed partial class VitalsRule : IHealthRule
             .Fails("A Service refuses connections", cause)
             .Advise($"Run {listed}.", Remedy.Run(Remedy.Always, commands));
     }
-
-    /// <summary>The text comes from the node, and must not reach a shell unless it is plain.</summary>
-    [GeneratedRegex(@"\A(?<proxy>[0-9a-f]+) (?<name>endpoint-\w+-(?<service>[\w-]+/[\w-]+)/[\w./-]+)\z")]
-    private static partial Regex Chain();
 }

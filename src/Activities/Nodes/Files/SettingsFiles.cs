@@ -132,4 +132,8 @@ internal static class SettingsFiles
         JsonValue value when value.TryGetValue(out string? text) => YamlText.DoubleQuoted(text),
         _ => node?.ToJsonString() ?? "null",
     };
+
+    /// <summary>The units that settings can break.</summary>
+    internal static List<string> UnitsAtRisk(NodeConfiguration desired) =>
+        [.. desired.Units.Select(unit => unit.Name).Intersect([Unit, NodeUnits.Kubelet])];
 }

@@ -1,4 +1,6 @@
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
+using Masterplan.Host.Clusters.Claims;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Clusters.Plans;
 
@@ -47,6 +49,8 @@ internal sealed record Admission(
 
         scope.Input.Values[ApplyOperation.Spec.Name] = request.Spec;
         scope.Input.Values[InputName] = JsonSerializer.Serialize(admission);
+        if (losses is not null)
+            scope.Input.Values[LossApprovals.ConsentKey] = $"{LossConsent.Of(losses)}";
     }
 
     public List<ConfigurationFault> Unaccepted(ApplyPlan plan) =>

@@ -10,11 +10,14 @@ using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Host.Clusters.Claims;
 
-/// <summary>Asks a person before a run that nobody has confirmed gives up data.</summary>
+/// <summary>Asks a person before a run gives up data that nobody has accepted.</summary>
 internal sealed class LossApprovals(
     IServiceProvider services, UsersRuns runs, ActiveRuns active, ApprovalBook book, TimeProvider clock)
     : ILossApprovals
 {
+    /// <summary>The input of a run whose starter has seen a list of losses, and the parameter that sends it.</summary>
+    public const string ConsentKey = "AcceptedLosses";
+
     private const string WaitsProperty = "WaitsForApproval";
 
     private static readonly TimeSpan Expiry = TimeSpan.FromDays(1);
@@ -22,15 +25,32 @@ internal sealed class LossApprovals(
     /// <summary>A decision wakes the step. Meanwhile, the need for the loss may end.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMinutes(5);
 
+    public async Task<LossConsent> ConsentAsync(string instance, CancellationToken cancellationToken)
+    {
+        if (await runs.IsUnconfirmedAsync(instance, cancellationToken))
+            return LossConsent.None;
+
+        var line = await runs.WithAncestorsAsync(instance, cancellationToken);
+        var started = line[^1].Input.GetValueOrDefault(ConsentKey) is { } listed ? LossConsent.Parse($"{listed}") : LossConsent.All;
+        var approved = (await book.ListAsync(cluster: null, cancellationToken))
+            .Where(approval => approval is { Step: null, Decision: Approval.Approved } && line.Exists(run => run.Id == approval.Run))
+            .ToList();
+        if (approved.Count == 0)
+            return started;
+
+        var shown = LossConsent.Of(approved.SelectMany(approval => approval.Consequences));
+        return new([.. started.Digests ?? [], .. shown.Digests!]);
+    }
+
     public async Task RequireAsync(ClusterScope scope, DataLoss loss)
     {
         var (context, token) = (scope.Context, scope.CancellationToken);
-        if (!await runs.IsUnconfirmedAsync(context.WorkflowExecutionContext.Id, token))
+        if (await UnacceptedAsync(context.WorkflowExecutionContext.Id, loss, token) is not { } open)
             return;
 
         var line = await runs.WithAncestorsAsync(context.WorkflowExecutionContext.Id, token);
         var operation = line.FindLast(run => Operation.Ids.Contains(run.DefinitionId));
-        var approval = await FindOrAskAsync(scope, loss, operation);
+        var approval = await FindOrAskAsync(scope, open, operation);
         if (approval.Decision is null && await book.WhyVoidAsync(approval, token) is { } why)
             approval = await book.VoidAsync(approval, why, token);
 
@@ -48,6 +68,16 @@ internal sealed class LossApprovals(
 
         if (context.GetProperty<bool>(WaitsProperty))
             await ContinueAsync(scope, decision);
+    }
+
+    /// <summary>A loss without items is the purpose of its operation, so whoever has started that has accepted it.</summary>
+    private async Task<DataLoss?> UnacceptedAsync(string instance, DataLoss loss, CancellationToken token)
+    {
+        if (loss.Items.Count == 0)
+            return await runs.IsUnconfirmedAsync(instance, token) ? loss : null;
+
+        var consent = await ConsentAsync(instance, token);
+        return consent.Uncovered(loss.Items) is [_, ..] items ? DataLoss.Of(loss.Subject, items) : null;
     }
 
     private static NotYetException Wait(ActivityExecutionContext context, Progress progress)
@@ -84,15 +114,29 @@ internal sealed class LossApprovals(
         DurableActivity.RenewDeadline(scope.Context);
     }
 
-    /// <summary>Outside an operation, each execution of a step asks for itself.</summary>
+    /// <summary>
+    /// Each approval covers the items that it lists, and the next one asks for the rest.
+    /// Outside an operation, each execution of a step asks for a loss without items.
+    /// </summary>
     private async Task<Approval> FindOrAskAsync(ClusterScope scope, DataLoss loss, WorkflowInstance? operation)
     {
-        var (context, token) = (scope.Context, scope.CancellationToken);
-        var instance = context.WorkflowExecutionContext.Id;
-        var asker = operation?.Id ?? $"{instance}/{context.Id}";
-        var id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(asker + loss.Subject)))[..8];
-        if (await book.FindAsync(scope.Cluster, id, token) is { } known)
-            return known;
+        var asker = operation?.Id ?? (loss.Items.Count == 0 ? scope.Execution : scope.Run);
+        for (var key = asker + loss.Subject; ; key += "+")
+        {
+            var id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key)))[..8];
+            if (await book.FindAsync(scope.Cluster, id, scope.CancellationToken) is not { } known)
+                return await AskAsync(scope, id, loss, operation);
+
+            var unlisted = loss.Items.Where(item => !known.Plan.Contains(item, StringComparison.Ordinal)).ToList();
+            if (known.Decision != Approval.Approved || unlisted.Count == 0)
+                return known;
+            loss = DataLoss.Of(loss.Subject, unlisted);
+        }
+    }
+
+    private async Task<Approval> AskAsync(ClusterScope scope, string id, DataLoss loss, WorkflowInstance? operation)
+    {
+        var (instance, token) = (scope.Context.WorkflowExecutionContext.Id, scope.CancellationToken);
 
         var approval = new Approval
         {

@@ -112,7 +112,7 @@ internal sealed class UsersRuns(
         if (root.Input.ContainsKey(UnconfirmedKey))
             return true;
         if (IsScheduled(root))
-            return !line.Exists(run => run.Does(Duties.RepairWorkers));
+            return !line.Exists(run => run.Does(Duties.RepairWorkers | Duties.RepairMaster));
 
         // Commands start an operation through its HTTP endpoint.
         if (root.Input.ContainsKey(HttpRequestData.InputKey))

@@ -59,7 +59,7 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
     private static readonly Advice NodeOrService = new(
         $"{SilentNode.Text} {Services.Text}", [.. SilentNode.Ways, .. Services.Ways]);
 
-    private static readonly Advice Members = new(
+    public static readonly Advice Members = new(
         $"`masterplan status {Name}` shows the etcd members. "
         + "Start a stopped master or member, and restart one that hangs. "
         + $"For a lost master, run `masterplan master-replace {Name} MASTER`, or `masterplan recover {Name}` "
@@ -72,6 +72,18 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
         Compact,
         ReplaceMaster,
         Remedy.Run(Remedy.MostMastersLost, $"recover {Name}"));
+
+    /// <summary>A run that is itself replacing a master keeps another replacement from starting.</summary>
+    public static readonly Advice NeededMaster = new(
+        "Start the other master, member or API server that is away. "
+            + $"If that master is lost, cancel this run and run `masterplan master-replace {Name} MASTER`, "
+            + $"or `masterplan recover {Name}` if most are lost.",
+        [
+            .. BringBack,
+            Compact,
+            Remedy.Run(Remedy.MasterLost, Cancel, $"master-replace {Name} MASTER"),
+            Remedy.Run(Remedy.MostMastersLost, $"recover {Name}"),
+        ]);
 
     private static readonly Advice Api = new(
         $"`masterplan status {Name}` shows whether an API server and etcd answer. "
@@ -87,7 +99,7 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
     private const string Bucket = "Check that the bucket exists and answers, "
         + "and that this host has a key for it.";
 
-    private static readonly Advice Drain = new(
+    public static readonly Advice Drain = new(
         "If a PodDisruptionBudget refuses, add a replica or relax the budget. "
         + "If a webhook would lose its last backend, add a replica or exempt its namespace. "
         + "If a pod does not end, `kubectl describe pod` shows its finalizers and grace period. "
@@ -240,16 +252,6 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
         [nameof(WaitForOtherRuns)] = "Let the run that the message names end, or cancel it.",
         [nameof(DrainNode)] = Drain,
         [nameof(DrainAndUpgradeNode)] = Drain,
-        [nameof(Activities.Cloud.DeleteInstance)] = new(
-            "If the cluster cannot do without this master, start the other master or member that is away. "
-            + $"If that master is lost, cancel this run and run `masterplan master-replace {Name} MASTER`, "
-            + $"or `masterplan recover {Name}` if most are lost. Otherwise, check the instance in Exoscale's portal.",
-            [
-                .. BringBack,
-                Compact,
-                Remedy.Run(Remedy.MasterLost, Cancel, $"master-replace {Name} MASTER"),
-                Remedy.Run(Remedy.MostMastersLost, $"recover {Name}"),
-            ]),
         [nameof(WaitForControlPlane)] = Members,
         [nameof(Activities.Runbooks.BeginNodeTurn)] = Members,
         [nameof(Activities.Runbooks.WaitForNodeReturn)] = NodeOrService,

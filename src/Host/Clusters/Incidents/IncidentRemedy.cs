@@ -79,6 +79,10 @@ internal static class IncidentRemedy
             return MissingMachine;
         if (CauseOf(incident) == Causes.MissedStage)
             return RepeatRotation;
+        if (CauseOf(incident) == Causes.NotDrained)
+            return Drain;
+        if (CauseOf(incident) == Causes.MasterAway)
+            return incident.ActivityType == "Masterplan.DeleteInstance" ? NeededMaster : Members;
 
         var fault = incident.ExceptionType.Split('.')[^1];
         if (fault == nameof(ConfigurationException) && incident.ActivityType == "Masterplan.CheckSuccessor")

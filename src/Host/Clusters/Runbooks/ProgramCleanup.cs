@@ -1,3 +1,4 @@
+using Masterplan.Activities.Drains;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;
@@ -39,7 +40,9 @@ internal sealed class ProgramCleanup(IServiceProvider services, ClusterRegistry 
             return;
 
         var plan = await registry.PlanAsync(cluster, cancellationToken);
-        var scope = new ClusterScope(services, step.InstanceId, plan, cancellationToken);
+        var instance = await services.GetRequiredService<IWorkflowInstances>().GetAsync(step.InstanceId, cancellationToken);
+        var run = $"{instance.Input.GetValueOrDefault("Run")}" is [_, ..] parent ? parent : instance.Id;
+        var scope = new ClusterScope(services, run, plan, cancellationToken);
         var id = CommandUnit.IdOf(step.InstanceId, step.Id);
         if (RunDetail.Noted(step, StepJob.NamespaceKey) is { } space)
         {
@@ -47,7 +50,16 @@ internal sealed class ProgramCleanup(IServiceProvider services, ClusterRegistry 
             return;
         }
 
-        await using var node = await scope.OpenAsync(RunDetail.Noted(step, Turn.NodeKey)!);
-        await new CommandUnit(node, id, cancellationToken).StopAsync();
+        var name = RunDetail.Noted(step, Turn.NodeKey)!;
+        try
+        {
+            await using var node = await scope.OpenAsync(name);
+            await new CommandUnit(node, id, cancellationToken).StopAsync();
+        }
+        catch (NodeException)
+        {
+            await UnseenCommand.NoteAsync(scope, id, name, isCancelled: true);
+            throw;
+        }
     }
 }

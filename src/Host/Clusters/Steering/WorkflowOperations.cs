@@ -1,4 +1,5 @@
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Access;
 using Masterplan.Host.Clusters.Claims;
@@ -17,6 +18,7 @@ internal sealed class WorkflowOperations(
     IRunHistory history,
     ClusterRuns runs,
     UsersRuns usersRuns,
+    ILossApprovals losses,
     AuditLog audit)
     : IOperations
 {
@@ -37,7 +39,9 @@ internal sealed class WorkflowOperations(
         {
             var key = await StartedOperations.CurrentKeyAsync(instances, instance, execution, cancellationToken);
             var isUnconfirmed = await usersRuns.IsUnconfirmedAsync(instance, cancellationToken);
-            request = request with { Key = key, IsUnconfirmed = isUnconfirmed };
+            var consent = await losses.ConsentAsync(instance, cancellationToken);
+            var accepted = consent.CoversAll ? null : $"{consent}";
+            request = request with { Key = key, IsUnconfirmed = isUnconfirmed, AcceptedLosses = accepted };
         }
 
         var earlier = await instances.ListAsync(new() { IdempotencyKey = request.Key }, cancellationToken);
@@ -88,6 +92,8 @@ internal sealed class WorkflowOperations(
 
         if (request.IsUnconfirmed)
             input.Values[UsersRuns.UnconfirmedKey] = true;
+        if (request.AcceptedLosses is { } accepted)
+            input.Values[LossApprovals.ConsentKey] = accepted;
 
         var start = new StartRequest(request.Operation)
         {

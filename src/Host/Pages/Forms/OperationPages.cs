@@ -4,6 +4,7 @@ using Masterplan.Activities.Steps;
 using Masterplan.Host.Access;
 using Masterplan.Host.Api;
 using Masterplan.Host.Clusters.Bootstrap;
+using Masterplan.Host.Clusters.Claims;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Clusters.Plans;
 using Masterplan.Host.Clusters.Steering;
@@ -127,6 +128,8 @@ internal static class OperationPages
             }
 
             var start = new StartRequest(plan.Operation.Id) { Input = plan.Input.Values };
+            if (form[LossApprovals.ConsentKey] is [_, ..] accepted)
+                start.Input[LossApprovals.ConsentKey] = accepted;
             var run = await runs.StartAsync(start, isAdmin, context.RequestAborted);
             RunOrigin.Explain(form[Reason]);
             context.Concerns(subject.Cluster, run);

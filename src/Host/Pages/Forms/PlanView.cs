@@ -1,5 +1,7 @@
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle.Planning;
+using Masterplan.Activities.Scopes;
+using Masterplan.Host.Clusters.Claims;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Clusters.Plans;
 using Masterplan.Host.Pages.Parts;
@@ -14,6 +16,10 @@ internal sealed record PlanGroup(string Title, Tone? Tone, IReadOnlyList<string>
 
 internal sealed record PlanView(FormSubject Subject, FormValues Form, OperationPlan Plan, RunPreview Preview)
 {
+    public const string ConsentField = LossApprovals.ConsentKey;
+
+    public string Consent => $"{LossConsent.Of(Preview.Losses)}";
+
     /// <summary>The worst comes first.</summary>
     public IReadOnlyList<PlanGroup> Groups
     {

@@ -20,7 +20,7 @@ internal sealed record RunView(NamedRun Run, RunDetail Detail, RunTree Tree, Dat
     private static readonly string[] NotGiven =
     [
         HttpRequestData.InputKey, ScheduleFiring.InputKey, CannedResults.InputKey,
-        UsersRuns.UnconfirmedKey, "Run",
+        UsersRuns.UnconfirmedKey, LossApprovals.ConsentKey, "Run",
     ];
 
     public required RunOrigin Origin { get; init; }

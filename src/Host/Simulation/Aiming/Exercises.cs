@@ -132,7 +132,7 @@ internal static class Exercises
             Hazards =
             [
                 BadChange.OfWorker, HeldLock, EtcdHazards.AtLastChange, BadChange.OfMaster,
-                .. EtcdHazards.BetweenMasters, .. EtcdHazards.BusyPort,
+                .. EtcdHazards.BetweenMasters, .. EtcdHazards.BusyPort, FlappingEndpoints,
             ],
         },
         new("an upgrade that restarts etcd", [WorkflowIds.NodeUpgrade], Upgrade(""))
@@ -283,7 +283,7 @@ internal static class Exercises
             Masters = 3,
             Adjust = WithAddOns,
             PrepareAsync = Days(10),
-            Hazards = [EtcdHazards.AtLastChange, EtcdHazards.During(RenewalAddOns)],
+            Hazards = [EtcdHazards.AtLastChange, EtcdHazards.During(RenewalAddOns), FlappingEndpoints],
         },
         new("expiring certificates", [WorkflowIds.Renewal], Days(360)) { Missed = Shortfalls.NotRenewed },
         new("a new encryption key", [Operation.Of<KeyRotationOperation>().Id], Event("rotate-key"))

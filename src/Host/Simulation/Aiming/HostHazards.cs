@@ -3,6 +3,7 @@ using Masterplan.Activities.Nodes.Files;
 using Masterplan.Host.Simulation.Actors;
 using Masterplan.Host.Simulation.Checks;
 using Masterplan.Rehearsal.Faults;
+using Masterplan.Rehearsal.Nodes.Traffic;
 using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Host.Simulation.Aiming;
@@ -42,6 +43,13 @@ internal static class HostHazards
     /// <summary>A stopped master comes back without its API server.</summary>
     public static Hazard LateApiServer { get; } = Hazard.Of(HoldApiServerBack);
 
+    /// <summary>Each kube-proxy that restarts keeps an empty chain.</summary>
+    public static Hazard FlappingEndpoints { get; } = Hazard.Of(trial => LetEndpointsFlap(trial, isOn: true)) with
+    {
+        IsBenign = true,
+        EndAsync = CheckChainsAsync,
+    };
+
     public static bool IsDue(Tally tally) =>
         tally.Counts.Any(count => !count.Reached.IsSubsetOf(count.Struck));
 
@@ -66,6 +74,22 @@ internal static class HostHazards
             steps.Clear();
             return Task.CompletedTask;
         }
+    }
+
+    private static void LetEndpointsFlap(Trial trial, bool isOn)
+    {
+        foreach (var node in trial.Scene.World.Nodes())
+            node.Machine.Network.Set(NetworkFault.FlappingEndpoint, isOn);
+        if (isOn)
+            trial.Record("endpoint-flaps", "An endpoint leaves and returns whenever kube-proxy restarts.");
+    }
+
+    private static Task CheckChainsAsync(Trial trial)
+    {
+        LetEndpointsFlap(trial, isOn: false);
+        if (trial.Scene.World.Nodes().FirstOrDefault(node => node.Machine.Network.Has(NetworkFault.EmptyChain)) is { } left)
+            trial.Scene.Break(Promise.Requests, $"A Service refuses requests from '{left.Name}', whose kube-proxy has an empty chain.");
+        return Task.CompletedTask;
     }
 
     private static void CancelAtFirstDisruption(Trial trial)

@@ -105,9 +105,15 @@ public sealed class CommandTable
     private static string? FindNetworkDevice(string[] texts) =>
         NetworkDevices.FirstOrDefault(device => texts.Any(text => text.Contains($"{device}/", StringComparison.Ordinal)));
 
-    /// <summary>A simulated node has no inodes, control groups or chains of nftables that could fail.</summary>
-    private CommandResult ReadVitals(Invocation invocation) =>
-        invocation.Arguments is ["-s", NodeVitals.Name, ..] ? Ok(NodeVitals.End) : RunUnknown("bash");
+    /// <summary>A simulated node has no inodes or control groups that could fail.</summary>
+    private CommandResult ReadVitals(Invocation invocation)
+    {
+        if (invocation.Arguments is not ["-s", NodeVitals.Name, ..])
+            return RunUnknown("bash");
+
+        var hasEmptyChain = _machine.Network.Has(NetworkFault.EmptyChain) && _machine.Network.FollowsEndpoints;
+        return Ok(hasEmptyChain ? $"empty-chain c0ffee {NetworkStack.Chain}\n{NodeVitals.End}" : NodeVitals.End);
+    }
 
     private CommandResult RunUnknown(string program) =>
         program.StartsWith('/') && _machine.Disk.IsFile(program) ? Ok() : Fail(127, $"{program}: command not found");

@@ -13,12 +13,24 @@ public enum NetworkFault
     SmallMtu,
     LostServiceRules,
     LostMasquerading,
+
+    /// <summary>kube-proxy has emptied an endpoint's chain, and the endpoint returns while kube-proxy restarts.</summary>
+    FlappingEndpoint,
+
+    /// <summary>A new kube-proxy has kept that chain. Further restarts keep it too.</summary>
+    EmptyChain,
+
+    /// <summary>The empty chain has another name, so the next kube-proxy writes the rule.</summary>
+    RenamedChain,
 }
 
 /// <summary>One machine's part of the data plane. Unlike on a real node, routes and rules end with the program that wrote them.</summary>
 public sealed class NetworkStack(SimulatedMachine machine)
 {
     internal const int UsualMtu = 1500;
+
+    /// <summary>No probe uses this port of CoreDNS.</summary>
+    internal const string Chain = "endpoint-5OJB2KTY-kube-system/kube-dns/tcp/dns-tcp__10.244.1.2/53";
 
     private const string PortFile = "/run/flannel/vxlan-port";
 
@@ -80,8 +92,14 @@ public sealed class NetworkStack(SimulatedMachine machine)
             Set(NetworkFault.LostMasquerading, isOn: false);
         }
 
-        if (program is "kube-proxy")
-            Set(NetworkFault.LostServiceRules, isOn: false);
+        if (program is not "kube-proxy")
+            return;
+
+        var keepsChain = Has(NetworkFault.EmptyChain) && !Has(NetworkFault.RenamedChain) && !Has(NetworkFault.LostServiceRules);
+        Set(NetworkFault.EmptyChain, keepsChain || Has(NetworkFault.FlappingEndpoint));
+        Set(NetworkFault.FlappingEndpoint, isOn: false);
+        Set(NetworkFault.RenamedChain, isOn: false);
+        Set(NetworkFault.LostServiceRules, isOn: false);
     }
 
     /// <summary>The commands that cause or clear a fault. Null for all others.</summary>
@@ -100,6 +118,9 @@ public sealed class NetworkStack(SimulatedMachine machine)
                 return Ok();
             case ["nft", "delete", "table", "ip", "kube-proxy"]:
                 Set(NetworkFault.LostServiceRules);
+                return Ok();
+            case ["crictl", "exec", _, "nft", "rename", "chain", "ip", "kube-proxy", Chain, _] when Has(NetworkFault.EmptyChain):
+                Set(NetworkFault.RenamedChain);
                 return Ok();
             default:
                 return null;

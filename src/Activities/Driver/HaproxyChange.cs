@@ -1,9 +1,10 @@
+using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Activities.Nodes;
+namespace Masterplan.Activities.Driver;
 
 /// <summary>Changes a worker's haproxy, and keeps its ports open meanwhile.</summary>
 internal sealed class HaproxyChange(ClusterScope scope, INode node, NodeConfiguration desired)

@@ -1,4 +1,5 @@
 using Masterplan.Activities.AddOns;
+using Masterplan.Activities.Driver;
 using Masterplan.Activities.Masters;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;
@@ -47,13 +48,13 @@ public sealed class PushManifest : ClusterActivity, IPreviewed, IOnlyChanges
         var version = scope.Context.Get(TargetVersion) is { Length: > 0 } text
             ? KubernetesVersion.Parse(text)
             : (KubernetesVersion?)null;
-        var known = (await scope.ConfigurationAsync(name, version)).StaticPods;
+        var desired = await scope.ConfigurationAsync(name, version);
         var pods = manifest.Split(',', StringSplitOptions.TrimEntries)
-            .Select(wanted => known.FirstOrDefault(pod => pod.Name == wanted)
+            .Select(wanted => desired.StaticPods.FirstOrDefault(pod => pod.Name == wanted)
                 ?? throw new ConfigurationException(
                     "The manifest", "manifest", $"Node '{name}' runs no static pod '{wanted}'."))
             .ToList();
         await using var node = await scope.OpenAsync(name);
-        return await new MasterChange(scope, name).AdvanceAsync(node, pods) ?? Progress.Done;
+        return await new NodeDriver(scope, node, desired).ReplaceAsync(pods) ?? Progress.Done;
     }
 }

@@ -1,7 +1,7 @@
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Ssh;
 
-namespace Masterplan.Activities.Runbooks;
+namespace Masterplan.Activities.Nodes;
 
 /// <summary>One execution of a user's command on a node. command.sh is its other half.</summary>
 internal sealed class CommandUnit(INode node, string id, CancellationToken cancellationToken)
@@ -51,7 +51,7 @@ internal sealed class CommandUnit(INode node, string id, CancellationToken cance
     private static string ReadRunner()
     {
         var assembly = typeof(CommandUnit).Assembly;
-        using var reader = new StreamReader(assembly.GetManifestResourceStream("Runbooks/command.sh")!);
+        using var reader = new StreamReader(assembly.GetManifestResourceStream("Nodes/command.sh")!);
         return reader.ReadToEnd();
     }
 

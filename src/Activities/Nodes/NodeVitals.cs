@@ -1,7 +1,7 @@
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 
-namespace Masterplan.Activities.Health;
+namespace Masterplan.Activities.Nodes;
 
 /// <summary>Faults of a node that its kubelet does not report. vitals.sh is the other half.</summary>
 internal sealed record NodeVitals(IReadOnlyList<(string Kind, string Subject)> Faults)
@@ -36,7 +36,7 @@ internal sealed record NodeVitals(IReadOnlyList<(string Kind, string Subject)> F
     private static string ReadScript()
     {
         using var reader =
-            new StreamReader(typeof(NodeVitals).Assembly.GetManifestResourceStream("Health/vitals.sh")!);
+            new StreamReader(typeof(NodeVitals).Assembly.GetManifestResourceStream("Nodes/vitals.sh")!);
         return reader.ReadToEnd();
     }
 }

@@ -1,0 +1,69 @@
+using k8s.Models;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+
+namespace Masterplan.Activities.Drains;
+
+/// <summary>The drain that a turn owes its node. A branch can miss it, and a person can undo it.</summary>
+internal sealed class TurnDrain(ClusterScope scope, string node, ActivityExecutionContext turn)
+{
+    /// <summary>The pods that the last complete drain has left on purpose.</summary>
+    private const string StayingProperty = "StayingPods";
+
+    /// <summary>If the run continues from here, a person has skipped the drain, or has drawn a way past its failure.</summary>
+    private const string Unfinished = "unfinished";
+
+    /// <summary>Null outside a turn that drains this node.</summary>
+    public static TurnDrain? Of(ClusterScope scope, string node)
+    {
+        var draining = Turn.Around(scope.Context)
+            .Where(turn => Turn.IsOf(turn, scope.Cluster, node))
+            .FirstOrDefault(turn => turn.GetProperty<bool>(Turn.DrainsKey) || turn.GetProperty<bool>(Turn.DrainsForGoodKey));
+        return draining is null ? null : new(scope, node, draining);
+    }
+
+    private bool IsForGood => turn.GetProperty<bool>(Turn.DrainsForGoodKey);
+
+    public void NoteStart() => turn.SetProperty(StayingProperty, Unfinished);
+
+    public void NoteEnd(IEnumerable<V1Pod> staying) =>
+        turn.SetProperty(StayingProperty, string.Join(' ', staying.Select(pod => pod.Uid())));
+
+    public async Task<Observed<DrainState>> ReadAsync(TimeSpan patience)
+    {
+        var noted = turn.GetProperty<string>(StayingProperty) ?? "";
+        if (noted == Unfinished)
+            return new(new(IsDrained: true));
+
+        return await Observed.ReadAsync(scope, $"The pods of '{node}'", patience, async reading =>
+        {
+            var api = await reading.AnyApiServerAsync();
+            if (await api.NodeAsync(node, reading.CancellationToken) is not { } found)
+                return new DrainState(IsDrained: true);
+
+            var pods = DrainPlan.Leaving(await api.PodsOnAsync(node, reading.CancellationToken));
+            return new(found.IsCordoned() && !pods.ExceptBy(noted.Split(' '), pod => pod.Uid()).Any());
+        });
+    }
+
+    /// <summary>Drains the node within the current step. Null once that is done.</summary>
+    public async Task<Progress?> RepeatAsync()
+    {
+        if (await DrainNode.AdvanceAsync(scope, node, IsForGood) is { } draining)
+            return draining;
+
+        NodeDrain.ForgetPods(scope.Context);
+        return null;
+    }
+
+    /// <summary>Lists the drain that the branch of a plan has missed.</summary>
+    public static Task PreviewAsync(ClusterScope scope, string node) =>
+        Of(scope, node) is { } owed && !DrainPreview.Of(scope).Drains(node)
+            ? DrainNode.PreviewAsync(scope, node, owed.IsForGood)
+            : Task.CompletedTask;
+}
+
+internal sealed record DrainState(bool IsDrained);

@@ -1,0 +1,80 @@
+using Masterplan.Activities.Driver;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+
+namespace Masterplan.Activities.Upgrades;
+
+/// <summary>
+/// The rollback of a node that is not Ready. A broken kubelet ends neither pods nor static pods, so it goes back first.
+/// A worker may be down for a reason that the old version does not fix, and its repair waits for the rollback.
+/// </summary>
+internal sealed class BrokenNodeRollback(ClusterScope scope, string name, KubernetesVersion version)
+{
+    private static readonly TimeSpan UntilSkipped = TimeSpan.FromMinutes(10);
+
+    private bool IsRollbackOfWorker =>
+        scope.Plan.Node(name).Role == NodeRole.Worker
+        && scope.FindUpgrade() is { Phase: UpgradePhase.RollingBack } rollback
+        && rollback.Lower == version;
+
+    private Progress Starting => Progress.NotYet($"The kubelet {version} of '{name}' is starting");
+
+    public async Task<bool> AppliesAsync(bool isKubeletDue, bool isBack) =>
+        (isKubeletDue ? isBack : IsRollbackOfWorker) && await IsNotReadyAsync();
+
+    public async Task<Progress?> AdvanceAsync(INode node, NodeConfiguration desired, bool isKubeletDue)
+    {
+        var driver = new NodeDriver(scope, node, desired);
+        if (isKubeletDue)
+            await new UnitChange(scope, node, desired).ReplaceKubeletAsync(version);
+
+        // A plan expects the node to return.
+        if (scope.Preview is not null)
+            return await driver.UpgradeAsync(version, isKubeletDue: false);
+        if (isKubeletDue)
+            return Starting;
+
+        await scope.RestartAsync(node, await node.StoppedAsync([NodeUnits.Kubelet], scope.CancellationToken));
+        if (DurableActivity.TimeSinceFirst(scope.Context, "NotReadySince") < UntilSkipped)
+            return Starting;
+
+        await driver.LeaveManifestsAsync();
+        scope.Warn($"Worker '{name}' has {version} again, but is not Ready. It is left to its repair.");
+        return Progress.Done;
+    }
+
+    /// <summary>True for a worker that neither Kubernetes nor SSH reaches.</summary>
+    public async Task<bool> TrySkipAsync()
+    {
+        if (!IsRollbackOfWorker || !await IsNotReadyAsync() || await AnswersAsync())
+            return false;
+
+        scope.Warn($"Worker '{name}' does not answer, and was skipped. "
+            + $"Its repair gives it {version}, and so does another `masterplan rollback {scope.Cluster}`.");
+        return true;
+    }
+
+    private async Task<bool> IsNotReadyAsync() =>
+        await scope.FindApiServerAsync() is { } api
+        && await api.NodeAsync(name, scope.CancellationToken) is { } node
+        && !node.IsReady();
+
+    private async Task<bool> AnswersAsync()
+    {
+        try
+        {
+            await using var machine = await scope.OpenAsync(name);
+            await machine.InspectAsync(["/etc/machine-id"], scope.CancellationToken);
+            return true;
+        }
+        catch (NodeException exception) when (exception.IsTransient)
+        {
+            return false;
+        }
+    }
+}
