@@ -14,6 +14,9 @@ namespace Masterplan.Activities.Backups;
 /// </summary>
 internal sealed class GenerationPlaces(ClusterScope scope, ClusterRow cluster)
 {
+    private const int MostLooks = 60;
+
+    private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     public ClusterRow Cluster => cluster;
@@ -49,16 +52,17 @@ internal sealed class GenerationPlaces(ClusterScope scope, ClusterRow cluster)
         var isAdded = await before.Marks.TryAddAsync(next);
 
         // Exoscale does not promise unique names, but one of two hosts sees the other's mark now.
-        var after = await ReadCloudAsync(scope);
+        var after = isAdded ? await UntilListedAsync(next) : await ReadCloudAsync(scope);
         if (after.Ahead is not null)
         {
             await after.Marks.DeleteAsync(mark => mark == next);
             await DemandCurrentAsync(after);
         }
 
-        if (!isAdded)
+        if (!after.Marks.All.Contains(next))
         {
-            var problem = $"The cloud refused the anti-affinity group that marks generation {next.Number}.";
+            var failure = isAdded ? "does not list" : "refused";
+            var problem = $"The cloud {failure} the anti-affinity group that marks generation {next.Number}.";
             throw new ExoscaleException(ExoscaleErrorKind.Operation, problem) { IsTransient = true };
         }
 
@@ -129,6 +133,19 @@ internal sealed class GenerationPlaces(ClusterScope scope, ClusterRow cluster)
         var marks = await GenerationMarks.ReadAsync(reader);
         var own = await OwnGeneration.ReadAsync(reader.Databases, cluster, reader.CancellationToken);
         return new(marks, own, await marks.FindAheadAsync(own));
+    }
+
+    /// <summary>A list that lacks this mark may also lack the one that another host has ordered before.</summary>
+    private async Task<CloudReading> UntilListedAsync(Generation mark)
+    {
+        for (var look = 1; ; look++)
+        {
+            var reading = await ReadCloudAsync(scope);
+            if (reading.Marks.All.Contains(mark) || reading.Ahead is not null || look == MostLooks)
+                return reading;
+
+            await Task.Delay(scope.Tempo.ToReal(LookPeriod), scope.Clock, scope.CancellationToken);
+        }
     }
 
     private async Task<CloudReading?> TryReadCloudAsync()

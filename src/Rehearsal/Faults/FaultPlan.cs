@@ -81,6 +81,7 @@ public static class FaultNames
     public const string Quota = "quota";
     public const string LostLabels = "lost-labels";
     public const string LateKey = "late-key";
+    public const string LateList = "late-list";
     public const string BusyElasticIp = "busy-elastic-ip";
     public const string NoPrivateGroups = "no-private-groups";
     public const string LegacyBoot = "legacy-boot";
@@ -99,6 +100,6 @@ public static class FaultNames
     [
         Api5xx, Api429, LostResponse, OperationFailure, SlowBoot, DeadNode, ConnectionReset, EtcdPortBusy, SlowApiServer, PdbBlocks,
         Quota, LostLabels, LateKey, BusyElasticIp, NoPrivateGroups, LegacyBoot, EtcdFull, NarrowPolicy, ClockSkew, WrongAddress,
-        LostRoutes, DnsTypo, OtherFingerprint, StorageQuota, SnapshotsCascade, SnapshotsSurvive, MissingProgram,
+        LostRoutes, DnsTypo, OtherFingerprint, StorageQuota, SnapshotsCascade, SnapshotsSurvive, MissingProgram, LateList,
     ];
 }

@@ -71,6 +71,13 @@ public interface IDefinitionRevision
     /// <summary>Makes the document the latest and the published version.</summary>
     Task PublishAsync(JsonObject document);
 
+    /// <summary>The same, with a draft. Masterplan's store makes that the latest version, in the same transaction.</summary>
+    async Task PublishWithDraftAsync(JsonObject document, JsonObject draft)
+    {
+        await StoreBesideAsync(draft);
+        await PublishAsync(document);
+    }
+
     /// <summary>The faults by definition id, if the documents were published together.</summary>
     Task<ILookup<string, DefinitionFault>> CheckAllAsync(IReadOnlyList<JsonObject> documents);
 

@@ -20,7 +20,7 @@ internal sealed partial class WorkflowDefinitions
         if (publications.Find(one => one.Faults.Count > 0) is { } refused)
             throw new DefinitionException(refused.Row.DefinitionId, refused.Faults);
 
-        await store.WriteAsync(session => publications.Sum(one => one.Write(session)));
+        await store.WriteAsync(session => publications.Sum(one => one.Write(session) + one.WriteDraft(session)));
         publications.ForEach(one => graphs.Forget(one.Row.Id));
         var dues = publications.SelectMany(one => one.Triggers).Select(trigger => trigger.DueAt);
         foreach (var due in dues.OfType<DateTimeOffset>())
@@ -92,6 +92,17 @@ internal sealed partial class WorkflowDefinitions
         public List<DefinitionFault> Faults { get; } = [];
 
         public bool UpdatesConsumers => WorkflowActivityDescriptor.UpdatesConsumers(Document);
+
+        public DefinitionRow? NextDraft { get; init; }
+
+        public int WriteDraft(WriteSession session)
+        {
+            if (NextDraft is null)
+                return 0;
+
+            var published = DefinitionDocuments.With(Row, isLatest: false, isPublished: true);
+            return DefinitionDocuments.Put(session, published) + DefinitionDocuments.Put(session, NextDraft);
+        }
 
         public void Pin(WorkflowActivities workflows)
         {

@@ -59,6 +59,14 @@ internal sealed partial class WorkflowDefinitions
             await definitions.PublishAsync(publications, cancellationToken);
         }
 
+        public async Task PublishWithDraftAsync(JsonObject document, JsonObject draft)
+        {
+            var versions = await definitions.RowsAsync(IdOf(document), cancellationToken);
+            var published = await definitions.NewAsync(versions, document);
+            var publication = new Publication(versions, published) { NextDraft = await definitions.NewAsync([published], draft) };
+            await definitions.PublishAsync([publication], cancellationToken);
+        }
+
         public Task StoreBesideAsync(JsonObject document) => definitions.StoreBesideAsync(document, cancellationToken);
     }
 }

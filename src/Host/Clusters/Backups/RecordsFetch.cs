@@ -41,6 +41,11 @@ internal sealed class RecordsFetch(OperationScope scope)
 
     private IHostRecords Host => scope.Get<IHostRecords>();
 
+    private IDbContextFactory<ClusterDatabase> Databases => scope.Get<IDbContextFactory<ClusterDatabase>>();
+
+    /// <summary>This document exists from before a fetch replaces the cluster's records until it has restored the host's.</summary>
+    private string Unfinished => $"fetches/{scope.Cluster}";
+
     /// <summary>Without an address, the cluster's spec names the bucket.</summary>
     public async Task<FetchedBackup> RunAsync(string url, string id)
     {
@@ -87,6 +92,9 @@ internal sealed class RecordsFetch(OperationScope scope)
 
     private async Task<string> FromBucketAsync(EncryptedBucket bucket, string id, bool isNew)
     {
+        if (isNew)
+            await NoteUnfinishedAsync();
+
         var before = await Host.ReadAsync(scope.Cluster, _token);
         var backup = "";
         try
@@ -102,8 +110,10 @@ internal sealed class RecordsFetch(OperationScope scope)
             _notes.Add($"Bucket '{bucket}' has the cluster's records, but no usable backup.");
         }
 
-        if (await CatchUpAsync(bucket) is { Host: { } saved })
+        // Equal generations prove no equal records: a key may have been revoked while the cloud was away.
+        if (await CatchUpAsync(bucket) is { Host: { } saved } && await Databases.FindDocumentAsync<string>(Unfinished, _token) is not null)
             await Host.RestoreAsync(scope.Cluster, saved, before, _restored, _token);
+        await Databases.UseAsync(database => database.Documents.Where(row => row.Name == Unfinished).ExecuteDeleteAsync(_token), _token);
         if (isNew || _isUpdated)
             await NoteLostRunAsync();
 
@@ -117,9 +127,13 @@ internal sealed class RecordsFetch(OperationScope scope)
         var ownBuilt = own.ReadGeneration().Current.Built;
         var built = (await FindAheadAsync())?.Built ?? ownBuilt;
         var newest = await _copies.Records.FindNewestAsync(bucket, scope.Cluster, built, _token);
+
+        // A run of this host may have raised the generation meanwhile, so the database is read last.
+        own = await _copies.Records.ReadOwnAsync(scope.Cluster, _token);
         if (newest is null || (built == ownBuilt && !newest.Supersedes(own)))
             return newest is null || own.Supersedes(newest) ? null : newest;
 
+        await NoteUnfinishedAsync();
         await CancelRunsAsync();
         await StoreAsync(newest);
         _isUpdated = true;
@@ -154,6 +168,8 @@ internal sealed class RecordsFetch(OperationScope scope)
             + $"Compare it with your newest spec: `masterplan apply {scope.Cluster} --spec FILE --dry-run`.");
     }
 
+    private Task<string?> NoteUnfinishedAsync() => Databases.ChangeDocumentAsync<string>(Unfinished, _ => "begun", _token);
+
     private async Task NoteLostRunAsync()
     {
         var own = await _copies.Records.ReadOwnAsync(scope.Cluster, _token);
@@ -175,7 +191,7 @@ internal sealed class RecordsFetch(OperationScope scope)
 
     private async Task StoreAsync(ClusterRecords records)
     {
-        await using var database = await scope.Get<IDbContextFactory<ClusterDatabase>>().CreateDbContextAsync(_token);
+        await using var database = await Databases.CreateDbContextAsync(_token);
         await records.ReplaceAsync(database, scope.Get<ISecretStore>(), _token);
     }
 

@@ -195,7 +195,7 @@ internal static class HostHazards
 
     private static void SlowDown(Trial trial)
     {
-        string[] faults = [FaultNames.SlowBoot, FaultNames.LateKey, FaultNames.EtcdPortBusy];
+        string[] faults = [FaultNames.SlowBoot, FaultNames.LateKey, FaultNames.LateList, FaultNames.EtcdPortBusy];
         Switch(isOn: true);
         trial.Record("slowness", "Machines and etcd start slowly.");
         trial.Succeeded += _ => Switch(isOn: false);

@@ -112,20 +112,14 @@ internal sealed class ShippedWorkflows(Release release, ISharedStore store, ISer
     }
 
     /// <summary>Publishes the user's version with the release's changes. A conflict changes nothing.</summary>
-    public async Task MergeAsync(string id, CancellationToken cancellationToken)
-    {
-        JsonObject? draft = null;
-        await Definitions.ReviseAsync(
-            async revision => draft = await MergeAsync(revision, id), cancellationToken);
-        if (draft is not null)
-            await Definitions.SaveAsync(draft, CancellationToken.None);
-    }
+    public Task MergeAsync(string id, CancellationToken cancellationToken) =>
+        Definitions.ReviseAsync(revision => MergeAsync(revision, id), cancellationToken);
 
-    /// <summary>Returns the merged draft. The shipped version is stored as the basis of the next merge.</summary>
-    private async Task<JsonObject?> MergeAsync(IDefinitionRevision revision, string id)
+    /// <summary>The shipped version is stored as the basis of the next merge. The offer ends last, so a crash leaves it open.</summary>
+    private async Task MergeAsync(IDefinitionRevision revision, string id)
     {
         if (MergeOffer.Of(await CompareAsync(id), services) is not { } offer)
-            return null;
+            return;
 
         var faults = offer.Conflicts.Select(conflict => new ConfigurationFault(conflict.Title, conflict.Reason));
         if (offer.Conflicts.Count > 0)
@@ -135,9 +129,11 @@ internal sealed class ShippedWorkflows(Release release, ISharedStore store, ISer
         var known = (await _states.ReadAsync()).States.GetValueOrDefault(id);
         var (action, state) = ShippedDecision.Of(release.Version, shipped, known, await VersionsAsync(id));
         await OfferAsync(revision, new(shipped, action, state));
-        await revision.PublishAsync(offer.Published!);
+        if (offer.Draft is { } draft)
+            await revision.PublishWithDraftAsync(offer.Published!, draft);
+        else
+            await revision.PublishAsync(offer.Published!);
         await _states.WriteAsync([(id, state with { Basis = shipped.Fingerprint, IsOffered = false })]);
-        return offer.Draft;
     }
 
     /// <summary>It cannot be cancelled, because a run that has begun would then fail for a missing child.</summary>
