@@ -14,6 +14,17 @@ public sealed class RegressionTests
     private const string Shop = "health: {http: [{name: shop, url: 'https://shop.example.org/healthz'}]}";
 
     [Theory]
+    [Trait("Length", "long")]
+    [InlineData(1, "backup; own-clean-up#1", "own-clean-up has succeeded")]
+    [InlineData(3, "backup; master-dies#1; master-dies#2", "master-repair has succeeded | master-repair has succeeded")]
+    public Task Neither_a_persons_run_nor_a_repair_waits_for_a_window(int masters, string episodes, string situation)
+    {
+        var script = Script.Of(masters, episodes, MasterRepair);
+        var afternoons = script.Episodes.Select((episode, index) => episode with { At = script.Start.AddDays(2 * index).AddHours(6) });
+        return (script with { Episodes = [.. afternoons] }).ShouldReachAsync(situation);
+    }
+
+    [Theory]
     [Trait("Needs", "time")]
     [InlineData(3, "rotate-key etcd-stops@1",
         "is suspended | An etcd member is down | rotation has succeeded")]

@@ -85,7 +85,7 @@ internal sealed class Unattended
             _scene.Break(Promise.Calendar, $"{what} in a freeze, by a run of {runs}.");
         else if (isDrainForReboot && !WasOpen(role, TimeSpan.Zero) && now - _scene.LastOutage > Sequel)
             _scene.Break(Promise.Calendar, $"{what} for a reboot outside the {ClusterPlan.Word(role)}s' window.");
-        else if (!isSequel && !_scene.Runs.HasSoaked && !WasAnyOpen(Sequel) && !IsTriggered())
+        else if (!isSequel && !_scene.Runs.HasSoaked && !WasAnyOpen(Sequel) && !IsTriggered() && !IsRepairOfMaster(role))
             _scene.Break(Promise.Calendar, $"{what} outside every window, by a run of {runs}.");
     }
 
@@ -114,6 +114,9 @@ internal sealed class Unattended
         var hasOwnRun = _scene.Runs.Workflows.Except(RunWatch.Watched).Any();
         return _scene.Plan.Spec.Triggers.Any(trigger => hasOwnRun || _scene.Runs.Has(trigger.Workflow));
     }
+
+    /// <summary>A repair waits for no window, and the other masters restart with the address of the new one.</summary>
+    private bool IsRepairOfMaster(NodeRole disrupted) => disrupted == NodeRole.Master && _scene.Runs.Has(WorkflowIds.MasterRepair);
 
     private bool IsCertificateUrgent() =>
         _scene.Runs.Has(WorkflowIds.Renewal) && _scene.World.FirstExpiry()?.NotAfter < _scene.Now.AddDays(7);

@@ -40,6 +40,7 @@ internal static class FailureEvents
         await Get<IWorkflowDefinitions>(scene).ImportAsync(drawing);
         var request = new StartRequest(Workflow) { Input = { ["Cluster"] = scene.Name }, CorrelationId = scene.Name };
         var run = await Get<IWorkflowRuntime>(scene).StartAsync(request);
+        scene.Terminal.Announce(new(["run", Workflow, scene.Name], Workflow, ExitCode: 0) { Run = run });
         Watch(scene, run, correction: drawing.Replace("typo()", $"'{run}'"));
         return $"A person starts {Workflow}.";
     }
