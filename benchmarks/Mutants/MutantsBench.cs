@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Frames;
 using Masterplan.Activities.Steps;
 using Masterplan.Bench.Bootstrap;
 using Masterplan.Bench.Reports;

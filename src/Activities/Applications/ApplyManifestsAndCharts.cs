@@ -14,8 +14,14 @@ public sealed class ApplyManifestsAndCharts : ClusterActivity, IPreviewed, IOnly
         return Progress.Done;
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) =>
-        scope.Preview!.Unreached.ContainsKey(Preview.Api) ? Task.CompletedTask : AttemptAsync(scope);
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        if (scope.Preview!.Unreached.ContainsKey(Preview.Api))
+            return;
+
+        await AttemptAsync(scope);
+        await StricterPodSecurity.WarnAsync(scope);
+    }
 }
 
 /// <summary>A manifest or chart could not be applied.</summary>

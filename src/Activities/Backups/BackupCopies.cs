@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Masterplan.Activities.Backups;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
@@ -15,6 +16,11 @@ public sealed class BackupCopies(
     IDataProtector protector,
     TimeProvider clock)
 {
+    /// <summary>Each attempt to delete a copy downloads it first.</summary>
+    private static readonly TimeSpan PauseAfterRefusal = TimeSpan.FromDays(1);
+
+    private readonly ConcurrentDictionary<string, DateTimeOffset> _refusedAt = new(StringComparer.Ordinal);
+
     internal RecordCopies Records { get; } = new(databases, secrets, clock);
 
     public async Task<IReadOnlyList<string>> UpdateAsync(
@@ -50,6 +56,10 @@ public sealed class BackupCopies(
     internal async Task<bool> TryPruneAsync(
         EncryptedBucket bucket, string cluster, BackupSpec spec, CancellationToken token)
     {
+        var place = $"{bucket} {cluster}";
+        if (clock.GetUtcNow() - _refusedAt.GetValueOrDefault(place) < PauseAfterRefusal)
+            return false;
+
         var survey = await SurveyAsync(bucket, cluster, token);
         var retention = await backups.RetentionAsync(cluster, spec, token);
 
@@ -61,7 +71,11 @@ public sealed class BackupCopies(
                 copied.Add(backup);
         }
 
-        return await new CopyPruning(survey, retention with { Local = copied }).TryAsync();
+        if (await new CopyPruning(survey, retention with { Local = copied }).TryAsync())
+            return true;
+
+        _refusedAt[place] = clock.GetUtcNow();
+        return false;
     }
 
     internal async Task<CopySurvey> SurveyAsync(

@@ -184,7 +184,7 @@ public sealed class RunCleanup(
         var all = await UnseenCommand.ListAsync(disruptionLock.Claims, cluster, cancellationToken);
         var commands = all.Where(command => command.Node == node.Name()).ToList();
         foreach (var command in commands)
-            (command with { OwesUncordon = true }).Save(disruptionLock.Claims, cluster);
+            (command with { IsCancelled = true, OwesUncordon = true }).Save(disruptionLock.Claims, cluster);
         return commands.Count > 0;
     }
 

@@ -23,6 +23,7 @@ public static class ClusterVolumes
         [
             .. from volume in volumes select new ClusterVolume(ResourceKinds.Volume, volume.Id, volume.Name, volume.Size),
             .. from snapshot in await cloud.BlockStorage.ListSnapshotsAsync(cancellationToken)
+               where snapshot.State != "destroyed"
                where IsOf(plan, snapshot.Name, snapshot.CreatedAt) || volumes.Exists(volume => volume.Id == snapshot.BlockStorageVolume?.Id)
                    || BackupSnapshot.Parse(plan, snapshot) is not null
                let source = all.FirstOrDefault(volume => volume.Id == snapshot.BlockStorageVolume?.Id)

@@ -1,5 +1,4 @@
 using Masterplan.Activities.Drains;
-using Masterplan.Activities.Masters;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;

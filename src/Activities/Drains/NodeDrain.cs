@@ -54,6 +54,8 @@ internal static class NodeDrain
         return null;
     }
 
+    public static bool HasBegun(ActivityExecutionContext context) => context.GetProperty<string>(FoundProperty) is [_, ..];
+
     /// <summary>The step's next drain evicts the pods that it finds then.</summary>
     public static void ForgetPods(ActivityExecutionContext context) => context.SetProperty(FoundProperty, "");
 
@@ -156,7 +158,7 @@ internal static class NodeDrain
         ClusterScope scope, KubernetesApi api, string node, IReadOnlyList<V1Pod> pods, bool forGood)
     {
         var context = scope.Context;
-        if (context.GetProperty<string>(FoundProperty) is [_, ..])
+        if (HasBegun(context))
             return null;
 
         var losses = forGood

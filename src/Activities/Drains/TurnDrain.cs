@@ -29,14 +29,22 @@ internal sealed class TurnDrain(ClusterScope scope, string node, ActivityExecuti
 
     public void NoteStart() => turn.SetProperty(StayingProperty, Unfinished);
 
-    public void NoteEnd(IEnumerable<V1Pod> staying) =>
+    /// <summary>A controller would bring an evicted pod back without end. Any other pod that has arrived needs another drain.</summary>
+    public void NoteEnd(IEnumerable<V1Pod> left)
+    {
+        var staying = left.Where(pod => pod.GetController() is not null || pod.Metadata.DeletionTimestamp is not null);
         turn.SetProperty(StayingProperty, string.Join(' ', staying.Select(pod => pod.Uid())));
+    }
 
     public async Task<Observed<DrainState>> ReadAsync(TimeSpan patience)
     {
         var noted = turn.GetProperty<string>(StayingProperty) ?? "";
         if (noted == Unfinished)
             return new(new(IsDrained: true));
+
+        // The last attempt of a repeated drain finds the node empty, and removes its extra replicas.
+        if (NodeDrain.HasBegun(scope.Context))
+            return new(new(IsDrained: false));
 
         return await Observed.ReadAsync(scope, $"The pods of '{node}'", patience, async reading =>
         {

@@ -46,6 +46,9 @@ internal sealed class NodeDriver(ClusterScope scope, INode node, NodeConfigurati
         return await FollowAsync(NodeGoal.Version, desired.StaticPods, facts);
     }
 
+    /// <summary>Makes the changes that interrupt nothing, and returns the rest.</summary>
+    public Task<NodeChanges> ReloadAsync(NodeChanges changes) => new HaproxyChange(scope, node, desired).ReloadAsync(changes);
+
     /// <summary>For a node whose kubelet is down. That kubelet replaces the pods when it returns.</summary>
     public async Task LeaveManifestsAsync() =>
         await scope.UploadAsync(node, [.. (await CompareAsync()).StaticPods.Select(pod => pod.Manifest)]);

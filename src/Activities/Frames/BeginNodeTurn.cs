@@ -4,7 +4,6 @@ using Masterplan.Activities.Drains;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Frames;
 using Masterplan.Activities.Hooks;
-using Masterplan.Activities.Masters;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;

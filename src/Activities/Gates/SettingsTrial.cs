@@ -2,8 +2,6 @@ using System.Data.Common;
 using Masterplan.Activities.Driver;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
-using Masterplan.Activities.Lifecycle;
-using Masterplan.Activities.Masters;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;

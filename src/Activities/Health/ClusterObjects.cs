@@ -1,5 +1,6 @@
 using k8s.Models;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Kubernetes.Admission;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
@@ -61,6 +62,24 @@ internal static class ClusterObjects
                where $"{available?["status"]}" == "False"
                select (NameOf(service), $"{available!["message"]}"),
         ];
+    }
+
+    public static async Task<IReadOnlyList<string>> NodesWithoutDriverAsync(ClusterScope scope, KubernetesApi api)
+    {
+        if (!scope.Plan.Spec.AddOns.Volumes)
+            return [];
+
+        const string Drivers = "/api/v1/namespaces/kube-system/pods?labelSelector=app%3Dexoscale-csi-node";
+        var settled = scope.Clock.GetUnshiftedNow().AddMinutes(-2);
+        var running =
+            from pod in await api.ItemsAsync(Drivers, scope.CancellationToken)
+            where IsReady(pod) && (DateTimeOffset?)ConditionOf(pod, "Ready")!["lastTransitionTime"] < settled
+            select pod.String("spec.nodeName");
+        var registered =
+            from node in await api.ItemsAsync("/apis/storage.k8s.io/v1/csinodes", scope.CancellationToken)
+            where node.Strings("spec.drivers.name").Contains(AddOnManifests.VolumeDriver)
+            select NameOf(node);
+        return [.. running.Except(registered)];
     }
 
     private static async Task<IReadOnlyList<UnreadyPod>> UnreadyPodsAsync(

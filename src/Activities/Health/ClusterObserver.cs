@@ -223,12 +223,14 @@ internal sealed partial class ClusterObserver(ClusterScope scope)
             var workloads = ReadApiAsync("The workloads", ClusterObjects.WorkloadsAsync);
             var webhooks = ReadApiAsync("The webhooks", ClusterObjects.DeadWebhooksAsync);
             var services = ReadApiAsync("The APIServices", ClusterObjects.DeadApiServicesAsync);
+            var drivers = ReadApiAsync("The CSINodes", ClusterObjects.NodesWithoutDriverAsync);
             snapshot = snapshot with
             {
                 UnreadyStaticPods = await pods,
                 Workloads = await workloads,
                 DeadWebhooks = await webhooks,
                 DeadApiServices = await services,
+                NodesWithoutDriver = await drivers,
             };
         }
 

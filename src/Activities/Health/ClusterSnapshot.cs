@@ -62,6 +62,9 @@ internal sealed record ClusterSnapshot(ClusterPlan Plan, DateTimeOffset At)
 
     public Observed<IReadOnlyList<(string Name, string Text)>> DeadApiServices { get; init; }
 
+    /// <summary>The nodes whose CSINode lacks the volume driver, although its pod has been ready there for a while.</summary>
+    public Observed<IReadOnlyList<string>> NodesWithoutDriver { get; init; }
+
     public Observed<TrafficReading> Traffic { get; init; }
 
     /// <summary>The tests that this host has made as a user would.</summary>

@@ -3,6 +3,7 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workloads;
 using Masterplan.Exoscale.ElasticIps;
 using Masterplan.Exoscale.Instances;
 
@@ -16,7 +17,26 @@ public sealed class PublishServices : CloudActivity, IPreviewed
 {
     protected override Task<CloudStep> NextAsync(ClusterScope scope) => AdvanceAsync(scope);
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
+    /// <summary>The manifests of the same run may bring Services, and those are younger than all present ones.</summary>
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        await AttemptAsync(scope);
+        var moment = FutureCluster.Now(scope);
+        if (!moment.Changes("Service"))
+            return;
+
+        var present = await ExposedServices.ListAsync(await scope.AnyApiServerAsync(), scope.CancellationToken);
+        var future = moment.Over("Service", present).ConvertAll(service => service.DeepClone().AsObject());
+        foreach (var service in future)
+            service["metadata"]!["creationTimestamp"] ??= $"{DateTimeOffset.MaxValue:O}";
+        WarnOfRefusals(scope, await WithinQuotaAsync(scope, ExposedServices.Decide(scope.Plan, future), await ElasticIpsAsync(scope)));
+    }
+
+    private static void WarnOfRefusals(ClusterScope scope, IEnumerable<ExposedService> decided)
+    {
+        foreach (var service in decided.Where(service => service.Refusal is not null))
+            scope.Warn($"Service '{service.Id}' gets no address: {service.Refusal}");
+    }
 
     private static async Task<CloudStep> AdvanceAsync(ClusterScope scope)
     {
@@ -43,8 +63,8 @@ public sealed class PublishServices : CloudActivity, IPreviewed
             await scope.ChangeAsync([listed], () => change.ApplyAsync(api, scope.CancellationToken));
         }
 
-        foreach (var service in decided.Except(published))
-            scope.Warn($"Service '{service.Id}' gets no address: {service.Refusal}");
+        if (scope.Preview is null || !FutureCluster.Now(scope).Changes("Service"))
+            WarnOfRefusals(scope, decided);
         return CloudStep.Settled;
     }
 

@@ -40,9 +40,9 @@ internal static class ChangeStakes
 
         // The removal of its manifest has stopped a master's pod. This change starts the new one.
         (Verbs.Restart, Subjects.StaticPod) => Stakes.None,
-        (Verbs.Remove, Subjects.AggregatedTrust or Subjects.Chart or Subjects.Protection) => Stakes.None,
+        (Verbs.Remove, Subjects.AggregatedTrust or Subjects.Chart or Subjects.Protection or Subjects.SecurityRule) => Stakes.None,
         (Verbs.Delete, Subjects.ApiPath or Subjects.Inventory or Subjects.Node) => Stakes.None,
-        (Verbs.Delete, Subjects.Pod or Subjects.Snapshot or Subjects.SecurityRule) => Stakes.None,
+        (Verbs.Delete, Subjects.Pod or Subjects.Snapshot) => Stakes.None,
         _ => null,
     };
 

@@ -37,14 +37,15 @@ internal sealed class FactReader(ClusterScope scope, string name)
         return facts;
     }
 
-    /// <summary>A master may have joined etcd just before a crash, so one that has ever answered keeps its disk for etcd.</summary>
+    /// <summary>
+    /// A machine that has never answered has no data, and the first configuration of a master starts its member.
+    /// In all other cases, a master counts, because it may have joined etcd just before a crash.
+    /// </summary>
     private async Task<Stakes> PartsAsync(Stakes change)
     {
         var row = await scope.NodeAsync(name);
-        var isInService = row.ConfiguredAt is not null
-            || change.HasFlag(Stakes.Membership)
-            || (change.HasFlag(Stakes.Disk) && row.HostKey is not null);
-        if (!isInService)
+        var isEmpty = change.HasFlag(Stakes.Disk) && row.HostKey is null;
+        if (row.ConfiguredAt is null && (isEmpty || change == Stakes.InfraEtcd))
             return Stakes.None;
 
         var parts = Stakes.Disk;

@@ -40,7 +40,7 @@ internal sealed class InterlockCheck(Func<Stakes, Facts, LossConsent, Ruling> de
             scope.Context.SetProperty(IInterlock.IsNeededKey, false);
             if (await TurnDrain.Of(scope, node)!.RepeatAsync() is { } draining)
                 throw NotYetException.Of(draining with { Cause = Causes.NotDrained });
-            (facts, ruling) = await RuleAsync(scope, node, stakes & ~Stakes.Pods);
+            (facts, ruling) = await RuleAsync(scope, node, stakes);
         }
 
         ThrowIfWaiting(scope, ruling);
@@ -82,7 +82,8 @@ internal sealed class InterlockCheck(Func<Stakes, Facts, LossConsent, Ruling> de
             throw NotYetException.Of(ProgressOf(wait));
     }
 
-    private static Progress ProgressOf(Ruling.Wait wait) => Progress.NotYet(wait.Reason) with { Cause = Causes.MasterAway };
+    private static Progress ProgressOf(Ruling.Wait wait) =>
+        Progress.NotYet(wait.Reason) with { Cause = wait.For == Stakes.Pods ? Causes.NotDrained : Causes.MasterAway };
 
     private static StopClaim ClaimOf(ClusterScope scope, string node) =>
         new(node, scope.Execution, scope.Clock.GetUtcNow() + scope.Tempo.ToReal(StopClaim.Lease));

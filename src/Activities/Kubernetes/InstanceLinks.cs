@@ -17,6 +17,8 @@ internal static class InstanceLinks
     /// <summary>More than a kubelet needs to register.</summary>
     private const int RegistrationSeconds = 20;
 
+    private static readonly TimeSpan PatienceOfCollection = TimeSpan.FromMinutes(1);
+
     public static async Task<Progress?> AdvanceAsync(ClusterScope scope, KubernetesApi api, Dictionary<string, V1Node> nodes)
     {
         var providerIds = await ProviderIdsAsync(scope, nodes);
@@ -74,6 +76,9 @@ internal static class InstanceLinks
 
         // A kubelet registers only when it starts.
         var missing = replaced.Where(name => !nodes.ContainsKey(name)).ToList();
+        if (await WaitForCsiNodesAsync(scope, api, missing) is { } collecting)
+            return collecting;
+
         var waited = stale.Count > 0 ? 0 : scope.Context.GetProperty<int>(WaitedProperty);
         foreach (var name in waited % RegistrationSeconds == 0 ? missing : [])
         {
@@ -86,6 +91,19 @@ internal static class InstanceLinks
             return Progress.NotYet($"{string.Join(", ", missing)} registers again with the new instance", TimeSpan.FromSeconds(1));
         return replaced.FirstOrDefault(name => !nodes[name].IsReady()) is { } starting
             ? Progress.NotYet($"Node '{starting}' is starting: {nodes[starting].WhyNotReady()}") : null;
+    }
+
+    /// <summary>A kubelet that still finds the old CSINode ends up without one (kubernetes/kubernetes#143771).</summary>
+    private static async Task<Progress?> WaitForCsiNodesAsync(ClusterScope scope, KubernetesApi api, List<string> deleted)
+    {
+        foreach (var name in deleted)
+        {
+            var exists = await api.GetAsync($"/apis/storage.k8s.io/v1/csinodes/{name}", scope.CancellationToken) is not null;
+            if (exists && DurableActivity.TimeSinceFirst(scope.Context, "CsiNodeSince") < PatienceOfCollection)
+                return Progress.NotYet($"The old CSINode of '{name}' is being deleted");
+        }
+
+        return null;
     }
 
     private static JsonObject Missing(V1Node node, IReadOnlyDictionary<string, string> labels, string providerId)

@@ -1,6 +1,5 @@
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;

@@ -1,6 +1,5 @@
 using Masterplan.Activities.Claims;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Masters;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;

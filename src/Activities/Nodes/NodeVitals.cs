@@ -1,4 +1,3 @@
-using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 
 namespace Masterplan.Activities.Nodes;

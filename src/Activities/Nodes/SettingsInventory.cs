@@ -42,6 +42,7 @@ internal sealed record SettingsInventory(List<string> Files, Dictionary<string, 
         var inventory = await ReadAsync(node, scope.CancellationToken);
         var before = JsonSerializer.Serialize(inventory);
 
+        await inventory.MakeRoomAsync(scope, node, [.. FilesOf(desired)]);
         inventory.Files.AddRange(FilesOf(desired).Except(inventory.Files).ToList());
         foreach (var name in desired.Settings.Sysctls.Keys.Except(inventory.Sysctls.Keys).ToList())
         {
@@ -85,6 +86,9 @@ internal sealed record SettingsInventory(List<string> Files, Dictionary<string, 
         var inventory = await ReadAsync(node, cancellationToken);
         foreach (var path in settings.AllFiles().Select(file => file.Path).Except(inventory.Files))
         {
+            if (inventory.Files.Exists(own => IsBelow(own, path)))
+                continue;
+
             var test = await node.AskAsync(new("test", "-e", path), cancellationToken);
             if (test.Succeeded)
                 taken.Add(path);
@@ -115,6 +119,30 @@ internal sealed record SettingsInventory(List<string> Files, Dictionary<string, 
             await scope.ChangeAsync(changes, () => LiveSysctls.ResumeForwardingAsync(scope, node, staying));
         else if (value is not null)
             await scope.ChangeAsync(changes, () => LiveSysctls.SetAsync(scope, node, name, value));
+    }
+
+    private static bool IsBelow(string path, string folder) => path.StartsWith($"{folder}/", StringComparison.Ordinal);
+
+    /// <summary>A file becomes a folder, or a folder a file. rmdir keeps a folder with other people's files.</summary>
+    private async Task MakeRoomAsync(ClusterScope scope, INode node, List<string> wanted)
+    {
+        var inTheWay = Files.Except(wanted).Where(old => wanted.Exists(path => IsBelow(path, old) || IsBelow(old, path))).ToList();
+        if (inTheWay.Count == 0)
+            return;
+
+        var present = await node.InspectAsync(inTheWay, scope.CancellationToken);
+        await scope.RemoveAsync(node, [.. present.Keys]);
+        var folders = inTheWay.SelectMany(FoldersOf).Where(folder => wanted.Exists(path => path == folder || IsBelow(folder, path)));
+        foreach (var folder in folders.Distinct().OrderByDescending(folder => folder.Length))
+        {
+            if ((await node.AskAsync(new("test", "-e", folder), scope.CancellationToken)).Succeeded)
+                await node.MustRunAsync(scope.CancellationToken, "rmdir", folder);
+        }
+
+        Files.RemoveAll(inTheWay.Contains);
+
+        static IEnumerable<string> FoldersOf(string path) =>
+            Enumerable.Range(1, path.Length - 1).Where(index => path[index] == '/').Select(index => path[..index]);
     }
 
     private Task WriteAsync(INode node, CancellationToken cancellationToken)

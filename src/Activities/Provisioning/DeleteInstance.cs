@@ -1,4 +1,3 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Drains;
 using Masterplan.Activities.Ingress;
 using Masterplan.Activities.Interlocks;

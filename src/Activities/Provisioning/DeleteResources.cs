@@ -66,6 +66,8 @@ public sealed class DeleteResources : CloudActivity, IPreviewed, IMayBeExempt
             .Where(resource => !planned.Contains(resource.Name)
                 || entries.Exists(entry => entry.Name == resource.Name && entry.ResourceId != resource.Id))
             .ToList();
+        if (kind == ResourceKinds.VolumeSnapshot && resources.Count > 0)
+            resources = await WithoutLeavingAsync(scope, resources);
         if (kind == ResourceKinds.SecurityGroup
             && await RemoveRulesAsync(scope, resources) is { IsSettled: false } removing)
             return removing;
@@ -109,6 +111,14 @@ public sealed class DeleteResources : CloudActivity, IPreviewed, IMayBeExempt
             return CloudStep.Waiting(
                 $"The {kind} '{resource.Name}' is still in use: {exception.Message}");
         }
+    }
+
+    /// <summary>The end of the teardown checks for these snapshots again, after the volumes.</summary>
+    private static async Task<List<CloudResources.Found>> WithoutLeavingAsync(ClusterScope scope, List<CloudResources.Found> snapshots)
+    {
+        var listed = await scope.Cloud.BlockStorage.ListSnapshotsAsync(scope.CancellationToken);
+        var leaving = listed.Where(snapshot => snapshot.IsLeaving).Select(snapshot => $"{snapshot.Id}");
+        return [.. snapshots.ExceptBy(leaving, snapshot => snapshot.Id)];
     }
 
     /// <summary>The volume driver may have attached a volume to an instance that was just being deleted.</summary>

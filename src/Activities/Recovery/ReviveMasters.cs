@@ -64,8 +64,9 @@ public sealed class ReviveMasters : CloudActivity, IPreviewed
         var instance = await survey.FindInstanceAsync(master);
         var step = instance?.State switch
         {
-            InstanceState.Stopping => CloudStep.Waiting($"Instance '{master}' is stopping"),
-            InstanceState.Stopped => await LaunchCoreOsNode.StartAsync(scope, scope.Plan.Node(master), instance.Id),
+            InstanceState.Stopping when scope.Preview is null => CloudStep.Waiting($"Instance '{master}' is stopping"),
+            InstanceState.Stopped or InstanceState.Stopping =>
+                await LaunchCoreOsNode.StartAsync(scope, scope.Plan.Node(master), instance.Id),
             InstanceState.Running when !hadItsChance => await CloudStep.ChangeAsync(
                 scope, Change.Of(Verbs.Reboot, Subjects.Instance, master),
                 () => scope.Cloud.Instances.RebootAsync(instance.Id, scope.CancellationToken)),

@@ -1,9 +1,6 @@
 using Masterplan.Activities.Claims;
 using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Exoscale;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Activities.Records;
 

@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-
 namespace Masterplan.Activities.Scopes;
 
 /// <summary>The losses that a person has accepted for a run, as digests of their sentences. Null accepts all.</summary>

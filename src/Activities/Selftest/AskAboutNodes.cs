@@ -4,6 +4,7 @@ using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Selftest;
@@ -33,7 +34,9 @@ public sealed class AskAboutNodes : SelftestStep
         [
             (OpenQuestion.Boot, () => BootAsync(scope)),
             (OpenQuestion.ApiAddress, () => ApiAddressAsync(scope)),
-            (OpenQuestion.OwnAddress, () => OwnAddressAsync(scope)),
+            (OpenQuestion.OwnAddress, () => IngressFromAsync(scope, scope.Plan.Workers[0])),
+            (OpenQuestion.IngressFromMaster, () => IngressFromAsync(scope, scope.Plan.Masters[0])),
+            (OpenQuestion.Groups, new GroupTrial(scope).AskAsync),
             (OpenQuestion.Memory, () => MemoryAsync(scope)),
             (OpenQuestion.Extension, () => ExtensionAsync(scope)),
             (OpenQuestion.Bucket, bucket.UploadAsync),
@@ -84,9 +87,9 @@ public sealed class AskAboutNodes : SelftestStep
         return ApiIsUnreachable;
     }
 
-    private static async Task<Answer> OwnAddressAsync(ClusterScope scope)
+    private static async Task<Answer> IngressFromAsync(ClusterScope scope, PlannedNode sender)
     {
-        var answer = await TestPage.RequestAsync(scope, scope.Plan.Workers[0].Name);
+        var answer = await TestPage.RequestAsync(scope, sender.Name);
         return Answer.Settled(answer.Succeeded ? "Yes." : $"No: {answer.Error.Trim()}");
     }
 

@@ -48,10 +48,16 @@ internal sealed record OpenQuestion(string Id, string Text)
     public static OpenQuestion VolumeFirst { get; } =
         new("volume-first", "Can a volume be deleted before its snapshot?");
 
+    public static OpenQuestion Groups { get; } =
+        new("groups", "Is a new anti-affinity group listed at once, and may it be created or deleted twice?");
+
+    public static OpenQuestion IngressFromMaster { get; } =
+        new("ingress-from-master", "Does a master reach the elastic IP of ingress?");
+
     public static IReadOnlyList<OpenQuestion> All { get; } =
     [
         Patches, Quotas, Boot, ApiAddress, OwnAddress, VolumeKey, Memory, Extension, SameVersion, Bucket,
-        BucketVersions, BucketLock, ManySnapshots, SnapshotFields, UsedSnapshot, VolumeFirst,
+        BucketVersions, BucketLock, ManySnapshots, SnapshotFields, UsedSnapshot, VolumeFirst, Groups, IngressFromMaster,
     ];
 }
 

@@ -28,14 +28,14 @@ internal sealed class SnapshotTrials(
             test,
             scope,
             [.. volumes.Where(one => IsOurs(one.Name))],
-            [.. snapshots.Where(one => IsOurs(one.Name))]);
+            [.. snapshots.Where(one => IsOurs(one.Name) && one.State is not ("partially-destroyed" or "destroyed"))]);
 
         bool IsOurs(string name) => name.StartsWith(PrefixOf(scope), StringComparison.Ordinal);
     }
 
     public async Task<CloudStep> NextAsync()
     {
-        if (volumes.Exists(IsBusy) || snapshots.Exists(one => one.State is "creating" or "destroying"))
+        if (volumes.Exists(IsBusy) || snapshots.Exists(one => one.State is "creating" or "promoting" or "destroying"))
             return CloudStep.Waiting("The trial volumes are changing");
 
         if (!test.HasAsked(OpenQuestion.ManySnapshots))

@@ -53,8 +53,8 @@ public sealed class TestTeardown : SelftestStep
         }
 
         var held = await scope.HeldAsync();
-        if (test.Record.IsCancelled && await IsRegisteringAsync(scope, held))
-            return Progress.NotYet("The template that the cancelled run has ordered is not listed yet");
+        if (await IsRegisteringAsync(scope, held))
+            return Progress.NotYet("The template that the build has ordered is not listed yet");
 
         var older = held.Where(entry => test.Record.OlderTemplates.Contains(entry.ResourceId)).ToList();
         foreach (var template in older)

@@ -118,7 +118,8 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
     private static async Task<Progress> ChangeWorkerAsync(
         ClusterScope scope, INode node, NodeConfiguration desired, NodeChanges changes)
     {
-        changes = await new HaproxyChange(scope, node, desired).ReloadAsync(changes);
+        var driver = new NodeDriver(scope, node, desired);
+        changes = await driver.ReloadAsync(changes);
         var queue = new RestartQueue(scope);
         var restarts = RestartQueue.IsNeededFor(changes);
         if (restarts && await queue.EnterAsync(node) is { } queued)
@@ -126,7 +127,7 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
 
         scope.Context.SetProperty(IsQueued, false);
         await RememberAsync(scope, node.Name);
-        if (await new NodeDriver(scope, node, desired).ConfigureAsync(NodeGoal.Worker, changes) is { } replacing)
+        if (await driver.ConfigureAsync(NodeGoal.Worker, changes) is { } replacing)
             return replacing;
         if (restarts)
             return Progress.NotYet($"Node '{node.Name}' restarts its programs");

@@ -1,6 +1,5 @@
 using Masterplan.Activities.AddOns;
 using Masterplan.Activities.Driver;
-using Masterplan.Activities.Masters;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;

@@ -1,7 +1,6 @@
 using Masterplan.Activities.Driver;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Masters;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;

@@ -1,9 +1,6 @@
-using k8s.Models;
 using Masterplan.Activities.Drains;
 using Masterplan.Activities.Driver;
-using Masterplan.Activities.Masters;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;

@@ -1,5 +1,4 @@
 using Masterplan.Activities.Driver;
-using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;

@@ -77,4 +77,8 @@ public sealed record VolumeSnapshot(Guid Id = default, string Name = "", long Vo
 {
     /// <summary>Only a snapshot in the state <c>created</c> can fill a volume.</summary>
     public string? State { get; init; }
+
+    /// <summary>It was deleted, and may stay listed while a volume that it has filled exists.</summary>
+    [JsonIgnore]
+    public bool IsLeaving => State is "destroying" or "partially-destroyed" or "destroyed";
 }

@@ -2,20 +2,37 @@ using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Kubernetes.Admission;
+using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Notifications;
 
 [assembly: HealthRule(typeof(ExtensionRule), rank: 55)]
 
 namespace Masterplan.Activities.Health.Rules;
 
-/// <summary>The webhooks and APIServices that extend the API have their backends.</summary>
+/// <summary>The webhooks, APIServices and the volume driver that extend Kubernetes have their backends.</summary>
 internal sealed class ExtensionRule : IHealthRule
 {
     private const string Metrics = "v1beta1.metrics.k8s.io";
 
     public SnapshotParts Needs => SnapshotParts.Nodes | SnapshotParts.Workloads;
 
-    public IEnumerable<Condition> Judge(ClusterSnapshot snapshot) => [.. OfWebhooks(snapshot), .. OfApiServices(snapshot)];
+    public IEnumerable<Condition> Judge(ClusterSnapshot snapshot) =>
+        [.. OfWebhooks(snapshot), .. OfApiServices(snapshot), .. OfVolumeDriver(snapshot)];
+
+    /// <summary>The node is Ready, but no pod with a volume starts there.</summary>
+    private static IEnumerable<Condition> OfVolumeDriver(ClusterSnapshot snapshot)
+    {
+        const string Part = "csi-node";
+        if (snapshot.NodesWithoutDriver.Failure is { } failure && snapshot.Plan.Spec.AddOns.Volumes)
+            return [ApiServerRule.Unread(snapshot, new("csi-nodes", Part), failure)];
+
+        return
+            from node in snapshot.NodesWithoutDriver.Value ?? []
+            where snapshot.IsReady(node)
+            select new Condition($"{Part}/{node}", Part) { Node = node }
+                .Fails("A node cannot mount volumes", $"The CSINode of '{node}' lacks the volume driver.")
+                .AdviseCommand(NodeRemedies.RestartUnit(snapshot, node, NodeUnits.Kubelet), "registers the driver again", Remedy.Always);
+    }
 
     private static IEnumerable<Condition> OfWebhooks(ClusterSnapshot snapshot)
     {

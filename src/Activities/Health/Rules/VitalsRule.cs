@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Rules;

@@ -136,7 +136,7 @@ internal static class NodePrograms
             .TriedBy("echo works >\"$scratch.cp\"; cp -p \"$scratch.cp\" \"$scratch.copy\" && echo \"$(<\"$scratch.copy\")\""),
         Vital("rm", Coreutils, "`-r`, `-f`", "no file can be deleted")
             .TriedBy(": >\"$scratch.rm\"; rm -rf \"$scratch.rm\" && [[ ! -e $scratch.rm ]] && echo works"),
-        Useful("rmdir", Coreutils, "", "drills leave an empty folder")
+        Useful("rmdir", Coreutils, "", "drills leave an empty folder, and no file of the spec can replace a folder")
             .TriedBy("rmdir /proc/version", "Not a directory"),
         Useful("touch", Coreutils, "", "backups cannot be drilled")
             .TriedBy("touch \"$scratch.touch\" && [[ -e $scratch.touch ]] && echo works"),

@@ -24,6 +24,8 @@ internal sealed class SourceChecks(ClusterScope scope)
             TryAsync(scope, "downloads", DownloadsAsync),
             TryAsync(scope, "bucket", BucketAsync),
             TryAsync(scope, "version", VersionAsync));
+        if (OfProxy(HttpClient.DefaultProxy, Spec.Zone) is { } proxy && !scope.Service<IClouds>().IsRehearsal)
+            lines = [.. lines, proxy];
         if (BucketAddress.Of(Spec, isRehearsal: false) is not { } bucket || bucket.Region != Spec.Zone)
             return lines;
 
@@ -32,6 +34,18 @@ internal sealed class SourceChecks(ClusterScope scope)
         const string Remedy =
             "Create a bucket in another zone, and name it in backup.bucket and backup.endpoint.";
         return [.. lines, Warning("bucket zone", message, Remedy)];
+    }
+
+    /// <summary>Null without a proxy. Its address may contain a password, so only its host and port are shown.</summary>
+    internal static Condition? OfProxy(IWebProxy proxy, string zone)
+    {
+        var cloud = new Uri($"https://api-{zone}.exoscale.com");
+        if (proxy.IsBypassed(cloud) || proxy.GetProxy(cloud) is not { } address)
+            return null;
+
+        var message = $"Requests to Exoscale use the proxy {address.Host}:{address.Port}. "
+            + "SSH and the Kubernetes API need direct access to the nodes.";
+        return Ok("proxy", message);
     }
 
     private async Task<Condition> VersionAsync(string check)

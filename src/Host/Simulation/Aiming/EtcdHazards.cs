@@ -1,5 +1,4 @@
 using Masterplan.Activities.Cloud;
-using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Host.Simulation.Actors;
 using Masterplan.Host.Simulation.Checks;

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Scopes;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Runtime.Authoring.State;
 
@@ -51,7 +52,10 @@ internal sealed class Sweep(Func<Pair, bool> isWanted)
     private async Task HoldAsync(Trial trial, Moment moment, string name)
     {
         var scene = trial.Scene;
-        var node = scene.World.Nodes().FirstOrDefault(one => one.Name == name && scene.Built.Contains(one.Id));
+
+        // A new machine has nothing to lose, but its join removes the member of its predecessor.
+        var isJoin = moment.Stakes.HasFlag(Stakes.Membership);
+        var node = scene.World.Nodes().FirstOrDefault(one => one.Name == name && (isJoin || scene.Built.Contains(one.Id)));
         var isGiven = _givenRuns.Count > 0 || scene.Setup.Workflows.Count == 0;
         if (node is null || !isGiven)
             return;

@@ -145,7 +145,7 @@ internal static class WorldChanges
         var removes = Safeguards.Turns.GetValueOrDefault(workflow) is { Removes: true };
         return strike.Moment.IsAfter
             && !removes
-            && !strike.Moment.Stakes.HasFlag(Stakes.Disk)
+            && (strike.Moment.Stakes & (Stakes.Disk | Stakes.Membership)) == Stakes.None
             && !strike.Scene.IsEnding
             && strike.Scene.IsExpectedToWork(strike.Node);
     }

@@ -29,6 +29,10 @@ public sealed class VolumeDriver(ApiCluster cluster)
 
     public async Task ReconcileAsync()
     {
+        // Kubelets keep the CSINodes, also while the controller is away.
+        if (cluster.Objects.Find("daemonsets", "kube-system", "exoscale-csi-node") is not null)
+            new VolumeSlots(cluster).Report();
+
         if (!cluster.Objects.List("pods", "kube-system").Any(p => p.Text("metadata", "labels", "app") == App && Budgets.IsReady(p))
             || Connect() is not { } api)
             return;
@@ -36,7 +40,6 @@ public sealed class VolumeDriver(ApiCluster cluster)
         {
             try
             {
-                new VolumeSlots(cluster).Report();
                 // Side by side, so that a claim that the cloud refuses stops no other work.
                 await Task.WhenAll(
                 [

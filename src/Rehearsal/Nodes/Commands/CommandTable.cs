@@ -1,4 +1,3 @@
-using Masterplan.Activities.Health;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Programs;
 using Masterplan.Rehearsal.Kubernetes.Access;

@@ -18,6 +18,7 @@ public sealed class FileCommands(Disk disk, Artifacts artifacts)
         Add("test", Test);
         Add("rm", Remove);
         Add("mkdir", MakeFolders);
+        Add("rmdir", RemoveFolder);
         Add("mv", i => i.Has("-n") ? MoveWithoutReplacing(i) : Pair(i, disk.Move));
         Add("cp", i => Pair(i, Copy));
         Add("touch", i => Do(i.Operands, p => disk.Write(p, disk.Read(p) ?? [], disk.Entry(p).Mode, disk.Entry(p).Owner)));
@@ -101,6 +102,14 @@ public sealed class FileCommands(Disk disk, Artifacts artifacts)
         };
         return holds ? Ok() : new CommandResult(1, "", "");
     }
+
+    private CommandResult RemoveFolder(Invocation invocation) => invocation.Arguments switch
+    {
+        [var path] when !disk.IsFolder(path) => Fail(1, $"rmdir: failed to remove '{path}': Not a directory"),
+        [var path] when disk.List(path).Any() => Fail(1, $"rmdir: failed to remove '{path}': Directory not empty"),
+        [_] => Do(invocation.Operands, path => disk.Delete(path)),
+        _ => Fail(1, "rmdir: a simulated node knows only 'rmdir FOLDER'"),
+    };
 
     private CommandResult Remove(Invocation invocation)
     {

@@ -1,0 +1,42 @@
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Admission;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Workloads;
+
+namespace Masterplan.Activities.Applications;
+
+/// <summary>A stricter level leaves running pods alone, so a workload fails only when it needs its next pod.</summary>
+internal static class StricterPodSecurity
+{
+    private static readonly (string Group, string Kind, string Template)[] Kinds =
+    [
+        ("apps", "Deployment", "spec.template"),
+        ("apps", "StatefulSet", "spec.template"),
+        ("apps", "DaemonSet", "spec.template"),
+        ("batch", "CronJob", "spec.jobTemplate.spec.template"),
+    ];
+
+    /// <summary>Follows the manifests of the plan, which may correct a workload or label its namespace.</summary>
+    public static async Task WarnAsync(ClusterScope scope)
+    {
+        var (before, after) = (scope.Preview!.Stored?.Kubernetes.PodSecurity, scope.Plan.Spec.Kubernetes.PodSecurity);
+        if (before is null || (before.Level == after.Level && !before.AllExempt().Except(after.AllExempt()).Any()))
+            return;
+
+        var (api, moment) = (await scope.AnyApiServerAsync(), FutureCluster.Now(scope));
+        var spaces = moment.Over("Namespace", await api.ItemsAsync("/api/v1/namespaces", scope.CancellationToken));
+        foreach (var (group, kind, template) in Kinds)
+        {
+            var present = await api.ItemsAsync($"/apis/{group}/v1/{kind.ToLowerInvariant()}s", scope.CancellationToken);
+            foreach (var workload in moment.Over(kind, present))
+            {
+                var id = FutureCluster.IdOf(workload);
+                var space = spaces.Find(one => one.String("metadata.name") == id.Namespace);
+                var pod = workload.Field($"{template}.spec");
+                var wasAdmitted = PodStandards.Refusal(before, id.Namespace, space, pod) is null;
+                if (wasAdmitted && PodStandards.Refusal(after, id.Namespace, space, pod) is { } refusal)
+                    scope.Warn($"{kind} '{id.Namespace}/{id.Name}' keeps its pods, but can start no new one: it {refusal}.");
+            }
+        }
+    }
+}
