@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Tests;
 using Masterplan.Rehearsals.Harness;
+using Masterplan.Scenarios.Runbooks;
 using Masterplan.Scenarios.WorstDay;
 
 namespace Masterplan.Scenarios;
@@ -32,7 +33,8 @@ public sealed class MasterDeletionTests
         waiting.ShouldContain(Other);
         (await InstanceAsync(stage, Leaving)).ShouldBe(old);
         await RebootAsync(stage, Other);
-        (await run.EndAsync()).ShouldSucceed();
+        var changes = await stage.ChangesAsync((await run.EndAsync()).ShouldSucceed().Run);
+        string.Join('\n', changes).ShouldMatch("(?s)kube-apiserver.yaml removed.*Deleting instance");
         (await InstanceAsync(stage, Leaving)).ShouldNotBe(old);
         await stage.ShouldHaveAllMembersAsync();
     }
@@ -161,6 +163,24 @@ public sealed class MasterDeletionTests
         failed.Lines.ShouldContain(line => line["message"].Contains(NoQuorum));
         await stage.SucceedAsync("teardown demo");
         await stage.ShouldBeEmptyAsync();
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task Parallel_deletions_take_only_one_master()
+    {
+        await using var stage = await StartAsync();
+        var both = Runbook.Step("Elsa.Parallel");
+        both["activities"] = new JsonArray(DeletionOf(Other), DeletionOf(Leaving));
+        await Runbook.PublishAsync(stage, both);
+
+        var stopped = await stage.RunAsync(Runbook.Run);
+
+        stopped.Output.ShouldContain("waits until another step has finished");
+        stopped.Output.ShouldContain("has no quorum without");
+        new[] { await InstanceAsync(stage, Other), await InstanceAsync(stage, Leaving) }.OfType<Guid>().ShouldHaveSingleItem();
+
+        static JsonObject DeletionOf(string node) => Runbook.Step("DeleteInstance", new { node, deadline = "5m" });
     }
 
     private static JsonNode OwnDeletion() => JsonNode.Parse($$"""

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Masterplan.Activities.Runbooks;
+using Masterplan.Activities.Nodes;
 
 namespace Masterplan.Activities.Tests.Runbooks;
 

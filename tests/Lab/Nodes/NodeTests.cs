@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Programs;
-using Masterplan.Activities.Runbooks;
 using Masterplan.Activities.Tests;
 
 namespace Masterplan.Lab.Tests.Nodes;

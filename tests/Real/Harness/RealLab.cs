@@ -13,6 +13,8 @@ internal sealed class RealLab(LabCloud cloud, string spec, IReadOnlyList<string>
 
     private const string ArtifactsSetting = "MASTERPLAN_ARTIFACTS";
 
+    private readonly RefusingProxy _proxy = new();
+
     public LabCloud Cloud => cloud;
 
     /// <summary>The file with the cluster's spec.</summary>
@@ -45,7 +47,8 @@ internal sealed class RealLab(LabCloud cloud, string spec, IReadOnlyList<string>
     public RunningProgram Start(params string[] arguments)
     {
         Timeline.Note($"masterplan {string.Join(' ', arguments)}");
-        return new(cloud.StartProcess([LabCloud.Program, .. arguments, "--json"]), arguments) { OnLine = Timeline.AddLine };
+        string[] behindProxy = ["env", $"HTTPS_PROXY={_proxy.Address}", $"https_proxy={_proxy.Address}", LabCloud.Program];
+        return new(cloud.StartProcess([.. behindProxy, .. arguments, "--json"]), arguments) { OnLine = Timeline.AddLine };
     }
 
     /// <summary>Runs a command that must succeed.</summary>
@@ -89,7 +92,11 @@ internal sealed class RealLab(LabCloud cloud, string spec, IReadOnlyList<string>
         TestContext.Current.TestOutputHelper?.WriteLine($"The timeline and the nodes' logs are in {folder}");
     }
 
-    public ValueTask DisposeAsync() => cloud.DisposeAsync();
+    public ValueTask DisposeAsync()
+    {
+        _proxy.Dispose();
+        return cloud.DisposeAsync();
+    }
 
     /// <summary>The two highest patches of the highest minor version that has two.</summary>
     private static List<string> PatchesIn(Artifacts artifacts)

@@ -39,6 +39,8 @@ public sealed partial class Stage
 
     public TimeProvider Clock => _clock;
 
+    public MemoryNetwork Network => _network;
+
     public int FreePort() => ++_lastPort;
 
     /// <summary>Skips a time, as a machine that is suspended does.</summary>

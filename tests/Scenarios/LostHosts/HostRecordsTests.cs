@@ -128,6 +128,41 @@ public sealed class HostRecordsTests
         (await DescriptionAsync(stage, "etcd-compaction")).ShouldBeNull();
     }
 
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task A_fetch_revives_nothing_that_was_removed_while_the_cloud_was_away()
+    {
+        await using var stage = new Stage();
+        await BuildAsync(stage);
+        await stage.SucceedAsync("keys add leaked --workflow chore");
+        await stage.SucceedAsync("schedules pause os-maintenance");
+
+        stage.Network.UnreachablePaths.Add("/ch-gva-2/v2/");
+        await stage.SucceedAsync("keys remove leaked");
+        await stage.SucceedAsync("schedules resume os-maintenance");
+        stage.Network.UnreachablePaths.Clear();
+
+        (await stage.SucceedAsync(Fetch)).Texts("restored").ShouldBeEmpty();
+        (await stage.SucceedAsync("keys")).Output.ShouldNotContain("leaked");
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task A_fetch_cancels_no_run_that_raises_the_generation_meanwhile()
+    {
+        await using var stage = new Stage();
+        await BuildAsync(stage);
+        var remote = await stage.ServeAsync(Flows.Token, role: "admin");
+        var reading = stage.DelayNextAsync(HttpMethod.Get, "/ch-gva-2/v2/anti-affinity-group", TimeSpan.FromSeconds(8));
+
+        var fetching = remote.RunAsync(Fetch.Split(' '));
+        await reading;
+        var adding = remote.RunAsync("worker-add", "demo", "--workers", "2");
+
+        (await fetching).ShouldSucceed().Texts("cancelled").ShouldBeEmpty();
+        (await adding).ShouldSucceed();
+    }
+
     private static async Task BuildAsync(Stage stage, string more = "")
     {
         await ApplyAsync(stage, Chore("First"));

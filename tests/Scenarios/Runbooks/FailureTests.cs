@@ -115,6 +115,38 @@ public sealed class FailureTests
     }
 
     /// <summary>The cordoned nodes, the claimed nodes and the disruption lock.</summary>
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData("2m", "20h")]
+    [InlineData("20h", "2m")]
+    public async Task Node_keeps_its_cordon_until_its_command_is_seen_to_end(string timeLimit, string deadline)
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        var ended = await WatchCommandsAsync(stage);
+        var command = Step("RunCommand", new { command = "sleep 3000", timeout = "1h", deadline });
+        var always = Step("Always", new { timeLimit }, Step("ForEachNode", null, command));
+        await ImportAsync(stage, Chain((always, "Failed"), (Step("Elsa.End"), "")));
+        var ssh = $"/rehearsal/nodes/{(await stage.MachineAsync("demo-worker-1")).Address}/";
+
+        using var run = stage.Start(Run);
+        await run.NextAsync(line => line.Text.Contains("The command runs"));
+        await Task.Delay(TimeSpan.FromSeconds(10), stage.Clock, Token);
+        stage.Network.UnreachablePaths.Add(ssh);
+        await stage.RunAsync("runs", "cancel", (await run.EndAsync()).Run);
+        (await HeldAsync(stage)).ShouldBe("demo-worker-1");
+
+        await PublishAsync(stage, Step("ForEachNode", new { role = "master" }, Command("true")));
+        using var next = stage.Start(Run);
+        (await next.NextAsync(line => line.Text.Contains("may still run on"))).ShouldNotBeNull();
+        stage.Network.UnreachablePaths.Clear();
+        (await next.EndAsync()).ShouldSucceed();
+
+        await Task.Delay(TimeSpan.FromHours(1), stage.Clock, Token);
+        (await HeldAsync(stage)).ShouldBeEmpty();
+        ended.ShouldHaveSingleItem().Node.ShouldBe("demo-master-1");
+    }
+
     private static async Task<string> HeldAsync(Stage stage)
     {
         await using var records = stage.Records;

@@ -16,7 +16,7 @@ internal static class FrameMutation
 
     public static void Plant(IServiceCollection services)
     {
-        var options = services.Select(service => service.ImplementationInstance).OfType<RuntimeOptions>().Single();
+        var options = services.Select(service => service.ImplementationInstance).OfType<RuntimeOptions>().Last();
         services.AddSingleton(options with { Frames = FramesOf });
     }
 

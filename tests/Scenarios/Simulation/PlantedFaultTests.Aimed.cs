@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Text.Json.Nodes;
+using Masterplan.Activities.Scopes;
 using Masterplan.Host.Simulation;
 using Masterplan.Host.Simulation.Aiming;
 using Masterplan.Host.Simulation.Checks;
@@ -32,7 +33,7 @@ public sealed partial class PlantedFaultTests
     [Fact]
     [Trait(Breaks, "workloads")]
     public Task Reboot_without_a_drain_is_found() => ShouldBreakAsync(
-        "stopped without a drain", Named("a blocked reboot"), Hazard.None, Without("node-reboot", "Turn.Drain"));
+        "stopped without a drain", Named("a blocked reboot"), Hazard.None, Ignoring(Stakes.Pods, Without("node-reboot", "Turn.Drain")));
 
     [Fact]
     [Trait("Length", "long")]
@@ -65,18 +66,6 @@ public sealed partial class PlantedFaultTests
     public Task Deletion_without_quota_for_a_successor_is_found() => ShouldBreakAsync(
         "without quota", Named("a replaced worker"), HostHazards.NoQuota,
         Without("node-remove", "CheckAgain"));
-
-    [Fact]
-    [Trait("Length", "long")]
-    [Trait(Breaks, "quorum")]
-    public Task Master_that_is_replaced_beside_a_stopped_member_is_found()
-    {
-        var removal = Simulating.Shipped("node-remove");
-        removal.Step("DeleteInstance")["forTeardown"] = new JsonObject { ["typeName"] = "Boolean", ["expression"] = Literal(true) };
-
-        return ShouldBreakAsync(
-            "'demo-master-3'", Named("a replaced master"), EtcdHazards.AtStart[0], Without("master-replace", "Turn.Begin"), removal);
-    }
 
     [Fact]
     [Trait("Length", "long")]

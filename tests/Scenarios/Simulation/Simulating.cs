@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Frames;
 using Masterplan.Activities.Specs;
 using Masterplan.Host.Commands;
 using Masterplan.Host.Elsa.Definitions.Files;

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Masterplan.Host.Simulation.Aiming;
 
 namespace Masterplan.Scenarios.Simulation;
@@ -12,11 +13,27 @@ public sealed class TurnHazardsTests
     public Task An_upgrade_waits_for_a_busy_port_whose_holder_the_status_names(int hazard, string situation) =>
         ShouldHoldAsync("an upgrade", EtcdHazards.BusyPort[hazard], situation);
 
-    private static async Task ShouldHoldAsync(string name, Hazard hazard, string situation)
+    [Theory]
+    [InlineData("an upgrade")]
+    [InlineData("a renewal")]
+    [InlineData("a leak")]
+    public Task A_new_kube_proxy_keeps_no_empty_chain(string exercise) =>
+        ShouldHoldAsync(exercise, HostHazards.FlappingEndpoints, "An endpoint leaves");
+
+    [Theory]
+    [InlineData("a blocked reboot", "node-reboot", "Turn.Drain")]
+    [InlineData("a replaced worker", "node-remove", "Turn.LastDrain")]
+    public Task A_node_is_drained_as_planned_on_a_branch_without_the_drain(string exercise, string workflow, string drain) =>
+        ShouldHoldAsync(exercise, Hazard.None, "has succeeded", Simulating.Shipped(workflow).Without(drain));
+
+    [Fact]
+    public Task A_bootstrap_waits_for_groups_that_are_listed_late() => ShouldHoldAsync("a bootstrap", HostHazards.Slowness, "slowly");
+
+    private static async Task ShouldHoldAsync(string name, Hazard hazard, string situation, params JsonNode[] edits)
     {
         var exercise = Exercises.All.Single(one => one.Name == name);
 
-        var outcome = await Simulating.PlayAsync(exercise, hazard, Simulating.Setup());
+        var outcome = await Simulating.PlayAsync(exercise, hazard, Simulating.Setup(edits));
 
         outcome.Violation.ShouldBeNull(outcome.Told());
         outcome.Told().ShouldContain(situation, customMessage: outcome.Told());

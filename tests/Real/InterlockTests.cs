@@ -1,0 +1,142 @@
+using System.Text.Json.Nodes;
+using Masterplan.Exoscale.Instances;
+using Masterplan.Lab.Linux;
+using Masterplan.Lab.Tests;
+using Masterplan.Real.Harness;
+using Masterplan.Real.Watching;
+
+namespace Masterplan.Real;
+
+/// <summary>The world changes between a check and its act.</summary>
+[Trait("Length", "long")]
+public sealed class InterlockTests(RealCluster cluster) : RealTests(cluster)
+{
+    private const string First = $"{Name}-master-1";
+    private const string Second = $"{Name}-master-3";
+
+    [RealFact]
+    public Task Replacement_waits_for_a_second_master() => StopSecondMasterDuringAsync("master-replace", Name, First, "--yes");
+
+    [RealFact]
+    public async Task Reboot_waits_for_a_second_master()
+    {
+        await Cluster.BuildOnceAsync();
+        await Lab.Cloud.Node(First).RunAsync("touch", "/run/reboot-required");
+        await StopSecondMasterDuringAsync("maintenance", Name, "--now");
+    }
+
+    [RealFact]
+    public async Task Upgrade_waits_for_a_second_master()
+    {
+        await Cluster.BuildOnceAsync();
+        await StopSecondMasterDuringAsync("upgrade", Name, "--to", Lab.NewVersion);
+        await Cluster.ShouldHaveNodesAsync(workers: 2, Lab.NewVersion);
+    }
+
+    [RealFact]
+    public async Task Bad_flag_is_reverted_while_the_cloud_is_away()
+    {
+        const string Plugin = "NoSuchPlugin";
+        await Cluster.BuildOnceAsync();
+        var good = await SpecWithAsync([]);
+        var bad = await SpecWithAsync(new() { ["enable-admission-plugins"] = Plugin });
+
+        using var run = Lab.Start("bootstrap", Name, "--spec", bad);
+        await run.UntilAsync(line => line.Says("old static pod 'kube-apiserver'"));
+        var suspended = await WithoutCloudAsync(run.EndAsync);
+
+        suspended.ShouldExitWith(3).Lines.ShouldContain(line => line.Says("has its old settings back") && line.Says(Plugin));
+        (await Lab.Cloud.Node(First).RunAsync("cat", "/etc/kubernetes/manifests/kube-apiserver.yaml")).ShouldNotContain(Plugin);
+        await Lab.RunAsync("runs", "cancel", suspended.Run);
+        await Lab.RunAsync("bootstrap", Name, "--spec", good);
+        await Cluster.ShouldHaveServedAsync();
+    }
+
+    /// <summary>A changed manifest makes the bootstrap restart kube-proxy. Neither a probe nor the witness uses this chain.</summary>
+    [RealFact]
+    public async Task Empty_chain_is_cleared_after_a_restart_of_kube_proxy()
+    {
+        const string Nft = "crictl exec $(crictl ps --quiet --name kube-proxy) nft";
+        await Cluster.BuildOnceAsync();
+        var node = Lab.Cloud.Node(First);
+        var find = $"{Nft} list chains ip | grep -o 'endpoint-[^ ]*/kube-dns/tcp/dns[^ ]*' | tail -n 1";
+        var chain = (await node.RunAsync("sh", "-c", find)).Trim();
+        await node.RunAsync("sh", "-ec", $"{Nft} flush chain ip kube-proxy {chain}; echo '# edited' >>/etc/kubernetes/manifests/kube-proxy.yaml");
+
+        var run = await Lab.RunAsync("bootstrap", Name);
+
+        run.Lines.ShouldContain(line => line.Says("had no rule for an endpoint of kube-system/kube-dns"));
+        (await node.RunAsync("sh", "-c", $"{Nft} list chain ip kube-proxy {chain}")).ShouldContain("dnat");
+        await Cluster.ShouldHaveServedAsync();
+    }
+
+    /// <summary>A pod that does not end holds the drain of the first master. The stop of the second one costs some requests to the API.</summary>
+    private async Task StopSecondMasterDuringAsync(params string[] command)
+    {
+        var token = TestContext.Current.CancellationToken;
+        await Cluster.BuildOnceAsync();
+        await AddSlowPodAsync();
+        using var cloud = Lab.Cloud.OpenApi();
+        var second = Lab.Cloud.Node(Second).Machine.Id;
+
+        using var run = Lab.Start(command);
+        await run.UntilAsync(line => line.Says("default/slow") && line.Says("leaving"));
+        var stopped = Now;
+        await cloud.Instances.StopAsync(second, token);
+        await Wait.UntilAsync(async () => await cloud.Instances.FindAsync(second, token) is { State: InstanceState.Stopped }, () => "It still runs.");
+        await UntilWriteAsync();
+        await Cluster.KubectlAsync("delete", "pod", "slow", "--force", "--grace-period=0");
+
+        await run.UntilAsync(line => line.Says($"'{Second}' does not answer"));
+        await UntilWriteAsync();
+        await cloud.Instances.StartAsync(second, token);
+
+        (await run.EndAsync()).ShouldExitWith(0);
+        await Cluster.ShouldHaveServedAsync(new Gap(stopped, Now, Route.Api));
+    }
+
+    private Task UntilWriteAsync()
+    {
+        var since = Now;
+        return Wait.UntilAsync(() => Cluster.Witness.Writes.Count(write => write.Began > since) > 10, () => "The API accepts no write.");
+    }
+
+    private async Task AddSlowPodAsync()
+    {
+        var spec = JsonNode.Parse(await Cluster.KubectlAsync("get", "deployment", "hello", "-o", "jsonpath={.spec.template.spec}"))!;
+        (spec["nodeName"], spec["terminationGracePeriodSeconds"]) = (First, 600);
+        spec["containers"]![0]!["lifecycle"] = JsonNode.Parse("""{"preStop": {"sleep": {"seconds": 600}}}""");
+        var file = Path.Combine(Lab.Cloud.Folder, "slow.json");
+        await File.WriteAllTextAsync(file, $$"""
+            {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "slow"}, "spec": {{spec}} }
+            """);
+        await Cluster.KubectlAsync("create", "--validate=false", "-f", file);
+        await Cluster.KubectlAsync("wait", "pod/slow", "--for=condition=Ready", "--timeout=5m");
+    }
+
+    private async Task<string> SpecWithAsync(JsonObject flags)
+    {
+        var spec = JsonNode.Parse(await File.ReadAllTextAsync(Lab.Spec))!;
+        spec["kubernetes"]!["version"] = await Cluster.KubectlAsync("get", "node", First, "-o", "jsonpath={.status.nodeInfo.kubeletVersion}");
+        spec["kubernetes"]!["apiServer"]!["flags"] = flags;
+        var file = Path.Combine(Lab.Cloud.Folder, $"flags-{flags.Count}.json");
+        await File.WriteAllTextAsync(file, $"{spec}");
+        return file;
+    }
+
+    /// <summary>The rule is in the lab's own network namespace. Only the nodes' disk is sure to have iptables.</summary>
+    private async Task<T> WithoutCloudAsync<T>(Func<Task<T>> work)
+    {
+        var api = new Uri(Lab.Cloud.Environment["EXOSCALE_API_ENDPOINT"]);
+        var rule = $"OUTPUT -p tcp -d {api.Host} --dport {api.Port} -j REJECT --reject-with tcp-reset".Split(' ');
+        await Tool.RunAsync("chroot", [Lab.Cloud.Image.Disk, "/usr/sbin/iptables", "-I", .. rule]);
+        try
+        {
+            return await work();
+        }
+        finally
+        {
+            await Tool.RunAsync("chroot", [Lab.Cloud.Image.Disk, "/usr/sbin/iptables", "-D", .. rule]);
+        }
+    }
+}
