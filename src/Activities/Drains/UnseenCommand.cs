@@ -2,6 +2,7 @@ using k8s.Models;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Commands;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
 

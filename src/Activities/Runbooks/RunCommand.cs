@@ -1,5 +1,6 @@
 using Masterplan.Activities.Drains;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Commands;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;

@@ -36,7 +36,8 @@ internal sealed class RunSession(HostClient host, ParseResult parsed)
 
         // An older server refuses an unknown input, but ignores an unknown parameter.
         var consent = confirmation.Accepted.CoversAll ? "" : $"&{LossApprovals.ConsentKey}={confirmation.Accepted}";
-        var answer = await host.PostAsync<JsonObject>($"workflows/{operation.Id}?rejoin=true{consent}", input.ToRequest(), cancellationToken);
+        var path = $"workflows/{operation.Id}?rejoin=true{consent}";
+        var answer = await host.PostAsync<JsonObject>(path, input.ToRequest(), cancellationToken);
         var (run, isRejoined) = (answer["run"]!.ToString(), answer["rejoined"]!.GetValue<bool>());
         if (isRejoined && input.Webhook.Length > 0)
             await Console.Error.WriteLineAsync(

@@ -28,17 +28,20 @@ internal sealed class Strike(Trial trial, Pair pair, NodeState node)
     /// <summary>The change of the world lasts until the node works again.</summary>
     public bool AwaitsNode { get; set; }
 
+    /// <summary>The other machines that the change of the world has hit.</summary>
+    public List<Guid> Victims { get; } = [];
+
     public bool IsActive => _undo is not null;
 
     private bool IsNodeDown =>
         AwaitsNode && !Scene.World.Nodes().Any(now => now.Id == node.Id && Scene.IsWell(now));
 
-    /// <summary>The next change of the run has pairs of its own, so this one can end there.</summary>
+    /// <summary>The next change of the run has pairs of its own, so this one can end there, unless the run reacts to it.</summary>
     public bool Lasts(Moment next, NodeState at)
     {
         if (_isOver)
             return false;
-        if (!_hasBegun || !IsActive || IsNodeDown)
+        if (!_hasBegun || !IsActive || IsNodeDown || Victims.Contains(at.Id))
             return true;
 
         var isSameChange = next with { IsAfter = Moment.IsAfter } == Moment;

@@ -83,6 +83,7 @@ internal static class WorldChanges
         if (strike.Moment.IsAfter)
             scene.Injuries.Excuse(strike.Node);
         scene.Injuries.Add(peer);
+        strike.Victims.Add(peer.Id);
         await peer.Machine.Hang();
         await Task.Delay(UntilKnown, scene.Clock);
 

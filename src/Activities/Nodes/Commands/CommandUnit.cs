@@ -1,6 +1,6 @@
 using Masterplan.Activities.Nodes.Ssh;
 
-namespace Masterplan.Activities.Nodes;
+namespace Masterplan.Activities.Nodes.Commands;
 
 /// <summary>One execution of a user's command on a node. command.sh is its other half.</summary>
 internal sealed class CommandUnit(INode node, string id, CancellationToken cancellationToken)
@@ -50,7 +50,7 @@ internal sealed class CommandUnit(INode node, string id, CancellationToken cance
     private static string ReadRunner()
     {
         var assembly = typeof(CommandUnit).Assembly;
-        using var reader = new StreamReader(assembly.GetManifestResourceStream("Nodes/command.sh")!);
+        using var reader = new StreamReader(assembly.GetManifestResourceStream("Nodes/Commands/command.sh")!);
         return reader.ReadToEnd();
     }
 
