@@ -15,7 +15,9 @@ internal sealed class Aim(SimulationSetup setup, int seed, ClusterSpec? given)
         """;
 
     private readonly HashSet<string> _tested = [];
-    private readonly HashSet<(int Masters, Pair Pair)> _swept = [];
+    private readonly List<(int Masters, Sweep Sweep)> _sweeps = [];
+
+    public int SweptPairs => _sweeps.Sum(one => one.Sweep.Played.Count);
 
     /// <summary>Ends with the first history that breaks a promise, and returns it.</summary>
     public async Task<Outcome?> PlayAsync(Action<Exercise, Outcome> report)
@@ -25,9 +27,7 @@ internal sealed class Aim(SimulationSetup setup, int seed, ClusterSpec? given)
             if (exercise.IsLastResort && exercise.Workflows.All(IsProven))
                 continue;
             var cases = CasesOf(exercise);
-            var sweep = new Sweep(pair => !_swept.Contains((exercise.Masters, pair)));
-            var outcome = await PlayAsync(exercise, [Hazard.None, .. exercise.Hazards, .. cases, sweep.Hazard, HostHazards.Crashes]);
-            _swept.UnionWith(sweep.Played.Select(pair => (exercise.Masters, pair)));
+            var outcome = await PlayAsync(exercise, [Hazard.None, .. exercise.Hazards, .. cases, SweepOf(exercise), HostHazards.Crashes]);
             report(exercise, outcome);
             if (outcome.Violation is not null)
                 return outcome;
@@ -70,6 +70,15 @@ internal sealed class Aim(SimulationSetup setup, int seed, ClusterSpec? given)
             }
             while (exercise.IsRepeatable && IsAnyDue());
         }
+    }
+
+    /// <summary>Leaves out the pairs that an earlier exercise with as many masters has played.</summary>
+    public Hazard SweepOf(Exercise exercise)
+    {
+        var played = _sweeps.Where(one => one.Masters == exercise.Masters).SelectMany(one => one.Sweep.Played).ToHashSet();
+        var sweep = new Sweep(pair => !played.Contains(pair));
+        _sweeps.Add((exercise.Masters, sweep));
+        return sweep.Hazard;
     }
 
     public History HistoryOf(Exercise exercise)

@@ -36,6 +36,9 @@ internal static class Situations
 
     public static Func<Trial, Task> Failure(string kind) => async trial =>
     {
+        // Repairs have daily limits, which an earlier trial has used up.
+        if (trial.Scene.Injuries.Last != default)
+            await trial.SleepAsync(trial.Scene.Now + TimeSpan.FromHours(25));
         await trial.HappenAsync(kind);
         await trial.Pacer.StayAsync(MachineEvents.UntilRepair,
             () => trial.Scene.Runs.Has(WorkflowIds.WorkerRepair, WorkflowIds.MasterRepair));

@@ -1,0 +1,61 @@
+using System.CommandLine;
+using Masterplan.Bench.Reports;
+using Masterplan.Host.Commands;
+using Masterplan.Host.Simulation;
+using Masterplan.Host.Simulation.Aiming;
+using Masterplan.Rehearsal.Virtual;
+
+namespace Masterplan.Bench.Mutants;
+
+/// <summary><c>sweep</c>: the sweep of all shipped workflows, against a history of 400 days.</summary>
+internal static class SweepBench
+{
+    /// <summary>It chooses 3+3 nodes.</summary>
+    private const int HistorySeed = 3;
+
+    public static Command Create()
+    {
+        var command = new Command("sweep", "Plays every pair of the sweep, and compares the time with 400 days.") { Report.Json };
+        command.SetAction((parsed, token) => MeasureAsync(parsed.GetValue(Report.Json), token));
+        return command;
+    }
+
+    private static async Task<int> MeasureAsync(bool asJson, CancellationToken token)
+    {
+        var root = RootCommandFactory.Create();
+        var setup = new SimulationSetup((arguments, leave) => CommandRunner.RunAsync(root, arguments, leave), [])
+        {
+            CancellationToken = token,
+        };
+        var aim = new Aim(setup, seed: 1, given: null);
+        var (sweep, broken) = (0.0, 0);
+        foreach (var exercise in Exercises.All)
+            sweep += await PlayAsync(exercise.Name, () => aim.PlayAsync(exercise, [aim.SweepOf(exercise)]));
+        var history = await PlayAsync("400 days", () => Life.PlayAsync(History.Of(HistorySeed, days: 400, null), setup));
+
+        var row = new Dictionary<string, object>
+        {
+            ["pairs"] = aim.SweptPairs,
+            ["sweep cpu s"] = sweep,
+            ["history cpu s"] = history,
+            ["ratio"] = sweep / history,
+        };
+        Report.Write([row], asJson);
+        return broken == 0 ? 0 : 1;
+
+        async Task<double> PlayAsync(string name, Func<Task<Outcome>> play)
+        {
+            var (began, pairs) = (Environment.CpuUsage.TotalTime, aim.SweptPairs);
+            var outcome = await SingleThread.RunAsync(play);
+            var seconds = (Environment.CpuUsage.TotalTime - began).TotalSeconds;
+            await Console.Error.WriteLineAsync($"{name}: {aim.SweptPairs - pairs} pairs, {seconds:0} s");
+            if (outcome.Violation is { } violation)
+            {
+                broken++;
+                await Console.Error.WriteLineAsync($"{string.Join('\n', outcome.Story)}\n{violation.How}");
+            }
+
+            return seconds;
+        }
+    }
+}

@@ -1,0 +1,24 @@
+using Masterplan.Host.Simulation.Aiming;
+
+namespace Masterplan.Scenarios.Simulation;
+
+public sealed class SweepTests
+{
+    /// <summary>Exercises share steps, and each pair is played once, so they share a test.</summary>
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task No_change_of_the_world_at_any_moment_breaks_a_promise(int masters)
+    {
+        var aim = new Aim(Simulating.Setup(), seed: 1, given: null);
+
+        foreach (var exercise in Exercises.All.Where(exercise => exercise.Masters == masters))
+        {
+            var outcome = await Simulating.PlayAsync(exercise, aim.SweepOf(exercise), Simulating.Setup());
+            outcome.Violation.ShouldBeNull($"{exercise.Name}\n{outcome.Told()}");
+        }
+
+        aim.SweptPairs.ShouldBeGreaterThan(100);
+    }
+}
