@@ -1,6 +1,8 @@
 using System.CommandLine;
 using Masterplan.Bench.Reports;
 using Masterplan.Host.Commands;
+using Masterplan.Host.Elsa.Definitions.Files;
+using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Host.Simulation;
 using Masterplan.Host.Simulation.Aiming;
 using Masterplan.Rehearsal.Virtual;
@@ -23,11 +25,10 @@ internal static class SweepBench
     private static async Task<int> MeasureAsync(bool asJson, CancellationToken token)
     {
         var root = RootCommandFactory.Create();
-        var setup = new SimulationSetup((arguments, leave) => CommandRunner.RunAsync(root, arguments, leave), [])
-        {
-            CancellationToken = token,
-        };
-        var aim = new Aim(setup, seed: 1, given: null);
+        CommandLine program = (arguments, leave) => CommandRunner.RunAsync(root, arguments, leave);
+        var shipped = Release.OfProgram().Workflows.Select(one => new WorkflowFile($"{one.Id}.json", one.Document.ToJsonString()));
+        var setup = new SimulationSetup(program, []) { CancellationToken = token };
+        var aim = new Aim(new(program, [.. shipped]) { CancellationToken = token }, seed: 1, given: null);
         var (sweep, broken) = (0.0, 0);
         foreach (var exercise in Exercises.All)
             sweep += await PlayAsync(exercise.Name, () => aim.PlayAsync(exercise, [aim.SweepOf(exercise)]));

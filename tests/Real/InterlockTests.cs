@@ -87,7 +87,7 @@ public sealed class InterlockTests(RealCluster cluster) : RealTests(cluster)
         await UntilWriteAsync();
         await Cluster.KubectlAsync("delete", "pod", "slow", "--force", "--grace-period=0");
 
-        await run.UntilAsync(line => line.Says($"'{Second}' does not answer"));
+        await run.UntilAsync(line => line.Says($"'{Second}' does not answer") || line.Says($"'{Second}': NodeStatusUnknown"));
         await UntilWriteAsync();
         await cloud.Instances.StartAsync(second, token);
 

@@ -12,7 +12,7 @@ internal static partial class TriggerRules
     /// <summary>The first parts of the keys in docs/reference/findings.md that can be seen to fail.</summary>
     public static IReadOnlyList<string> Findings { get; } =
     [
-        "add-on", "api", "api-endpoints", "api-service", "authorities", "check", "clock", "cloud", "cni",
+        "add-on", "api", "api-endpoints", "api-service", "authorities", "check", "clock", "cloud", "cni", "csi-node",
         "disk", "etcd", "files", "keys", "machine", "node", "objects", "pod", "pressure", "quorum", "reboot",
         "ssh", "surplus", "sysctl", "traffic", "unbuilt", "unit", "unreplaced", "usage", "version", "vitals",
         "webhook",

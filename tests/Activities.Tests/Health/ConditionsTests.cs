@@ -41,6 +41,15 @@ public sealed class ConditionsTests
         Conditions.Of(Sound).ShouldContain(condition => condition.Key == "add-on/coredns");
     }
 
+    [Fact]
+    public void A_missing_volume_driver_is_a_finding_only_on_a_Ready_node()
+    {
+        var lacking = Sound with { NodesWithoutDriver = new([Worker]) };
+
+        lacking.Keys().ShouldBe($"csi-node/{Worker}");
+        lacking.WithNotReady(Worker).Keys().ShouldNotContain("csi-node");
+    }
+
     [Theory]
     [MemberData(nameof(UnreadParts))]
     public void An_unread_part_is_a_finding_without_a_destructive_remedy(string part)

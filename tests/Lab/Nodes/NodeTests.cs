@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Commands;
 using Masterplan.Activities.Nodes.Programs;
 using Masterplan.Activities.Tests;
 

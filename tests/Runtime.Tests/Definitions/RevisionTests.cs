@@ -29,6 +29,22 @@ public sealed class RevisionTests
     }
 
     [Fact]
+    public async Task Version_and_its_draft_are_stored_together_or_not_at_all()
+    {
+        await using var runtime = await TestRuntime.StartAsync();
+        var draft = Definition("flow", Write("W", "draft"));
+        var (good, bad) = (Definition("flow", Write("W", "published")), Definition("flow", Activity("No.Such", "W")));
+
+        await Should.ThrowAsync<DefinitionException>(runtime.Definitions.ReviseAsync(one => one.PublishWithDraftAsync(bad, draft), Token));
+        await runtime.Definitions.ReviseAsync(revision => revision.PublishWithDraftAsync(good, draft), Token);
+
+        var versions = await runtime.Definitions.VersionsAsync("flow", Token);
+        versions.Select(one => (one.Version, one.IsPublished, one.IsLatest)).ShouldBe([(1, true, false), (2, false, true)], ignoreOrder: true);
+        await runtime.WaitAsync(await runtime.Runtime.StartAsync(new("flow"), Token));
+        runtime.Lines.ShouldBe(["published"]);
+    }
+
+    [Fact]
     public async Task Start_of_a_workflow_that_the_revision_does_not_publish_fails_at_its_end()
     {
         await using var runtime = await TestRuntime.StartAsync();

@@ -1,3 +1,4 @@
+using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Host.Simulation.Aiming;
 
 namespace Masterplan.Scenarios.Simulation;
@@ -11,11 +12,12 @@ public sealed class SweepTests
     [InlineData(3)]
     public async Task No_change_of_the_world_at_any_moment_breaks_a_promise(int masters)
     {
-        var aim = new Aim(Simulating.Setup(), seed: 1, given: null);
+        var setup = Simulating.Setup(Release.OfProgram().Workflows.Select(workflow => Simulating.Shipped(workflow.Id)));
+        var aim = new Aim(setup, seed: 1, given: null);
 
         foreach (var exercise in Exercises.All.Where(exercise => exercise.Masters == masters))
         {
-            var outcome = await Simulating.PlayAsync(exercise, aim.SweepOf(exercise), Simulating.Setup());
+            var outcome = await Simulating.PlayAsync(exercise, aim.SweepOf(exercise), setup);
             outcome.Violation.ShouldBeNull($"{exercise.Name}\n{outcome.Told()}");
         }
 

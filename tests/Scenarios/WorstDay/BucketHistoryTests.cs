@@ -80,6 +80,25 @@ public sealed class BucketHistoryTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait("Length", "long")]
+    public async Task A_refused_deletion_is_tried_again_after_a_day()
+    {
+        _bucket.Denied = BucketRights.Delete;
+        await BuildAsync("keep: 1");
+        var first = await BackUpAsync();
+        var server = await _stage.ServeAsync(TestContext.Current.CancellationToken);
+        (await server.RunAsync("backup", "demo")).ShouldSucceed();
+
+        _bucket.Denied = BucketRights.None;
+        (await server.RunAsync("backup", "demo")).ShouldSucceed();
+        Copies.ShouldContain(first);
+
+        _stage.Pass(TimeSpan.FromHours(25));
+        (await server.RunAsync("backup", "demo")).ShouldSucceed();
+        Copies.ShouldNotContain(first);
+    }
+
+    [Fact]
     public async Task Damaged_and_foreign_objects_are_named_and_stay()
     {
         await BuildAsync("keep: 1");

@@ -2,7 +2,7 @@ using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 
-namespace Masterplan.Activities.Interlocks;
+namespace Masterplan.Activities.Claims;
 
 /// <summary>Work whose purpose is to give something up. The interlock makes no other exception.</summary>
 internal sealed record Exemption(string Name, Stakes GivesUp)
