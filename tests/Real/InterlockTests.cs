@@ -46,6 +46,7 @@ public sealed class InterlockTests(RealCluster cluster) : RealTests(cluster)
         var suspended = await WithoutCloudAsync(run.EndAsync);
 
         suspended.ShouldExitWith(3).Lines.ShouldContain(line => line.Says("has its old settings back") && line.Says(Plugin));
+        suspended.Lines.ShouldContain(line => line.Says("kube-apiserver keeps crashing"));
         (await Lab.Cloud.Node(First).RunAsync("cat", "/etc/kubernetes/manifests/kube-apiserver.yaml")).ShouldNotContain(Plugin);
         await Lab.RunAsync("runs", "cancel", suspended.Run);
         await Lab.RunAsync("bootstrap", Name, "--spec", good);

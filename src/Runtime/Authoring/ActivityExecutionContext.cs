@@ -47,6 +47,9 @@ public sealed partial class ActivityExecutionContext
 
     internal string? Subject { get; }
 
+    /// <summary>It has waited, so it has a stored record, even if its bookmark is gone.</summary>
+    internal bool WasResumed { get; set; }
+
     /// <summary>Replaces the run's token in a clean-up, and below a time limit.</summary>
     internal CancellationToken? OwnToken { get; set; }
 

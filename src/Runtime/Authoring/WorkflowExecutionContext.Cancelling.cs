@@ -55,7 +55,7 @@ public sealed partial class WorkflowExecutionContext
             return;
 
         // After a restore, the journal data has only the subject, and must not replace that of the stored record.
-        var hasRecord = context.Status == ActivityStatus.Faulted || context.Bookmarks.Any();
+        var hasRecord = context.Status == ActivityStatus.Faulted || context.WasResumed || context.Bookmarks.Any();
         if (hasRecord && context is { Subject: not null, JournalData.Count: 1 })
             context.JournalData.Clear();
 

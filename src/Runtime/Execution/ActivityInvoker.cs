@@ -39,6 +39,7 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
         if (!workflow.Contexts.TryGetValue(bookmark.ActivityInstanceId, out var context) || context.Status != ActivityStatus.Running)
             return;
         workflow.ResumeInput = input;
+        context.WasResumed = true;
         context.AddExecutionLogEntry("Resumed");
         await InvokeAsync(context, "resume", async () =>
         {

@@ -91,6 +91,24 @@ public sealed class AlwaysTests
         (run.SubStatus, string.Join(' ', runtime.Lines)).ShouldBe((status, lines));
     }
 
+    /// <summary>The host finds a step's command by these data, and stops it.</summary>
+    [Fact]
+    public async Task Time_limit_that_strikes_during_an_attempt_keeps_the_journal_data_of_earlier_ones()
+    {
+        await using var runtime = await TestRuntime.StartAsync(new FakeTimeProvider());
+        var always = Always("a", Activity("Test.HangsWhenResumed", "Hang"), Say("clean"), "1h");
+        var run = await runtime.StartRunAsync(Definition("slow", Chart([always, Say("late")], "a:Timed out->Say late")));
+        await runtime.IdleAsync(run);
+
+        await runtime.PassAsync(TimeSpan.FromMinutes(10));
+        await runtime.UntilAsync(() => Task.FromResult(runtime.Lines.Contains("late")));
+
+        var steps = await runtime.Instances.ExecutionsAsync(run, cancellationToken: Token);
+        var step = steps.Single(one => one.ActivityId == "Hang");
+        step.Status.ShouldBe(ActivityStatus.Canceled);
+        step.Payload.ShouldNotBeNull().ShouldContain("sleep");
+    }
+
     [Fact]
     public async Task Cancel_does_not_interrupt_a_step_of_the_clean_up()
     {
@@ -146,4 +164,21 @@ public sealed class AlwaysTests
 public sealed class ClosedGate : Activity, ISafeguard
 {
     protected override void Execute(ActivityExecutionContext context) => throw new InvalidOperationException("Closed");
+}
+
+[Activity("Test", "Test")]
+public sealed class HangsWhenResumed : Activity
+{
+    protected override void Execute(ActivityExecutionContext context)
+    {
+        context.ParentActivityExecutionContext!.SetProperty(ActivityExecutionContext.SubjectKey, "worker-1");
+        context.JournalData["Command"] = "sleep";
+        context.DelayFor(TimeSpan.FromMinutes(10), HangAsync);
+    }
+
+    private static async ValueTask HangAsync(ActivityExecutionContext context)
+    {
+        ((FakeTimeProvider)context.GetRequiredService<TimeProvider>()).Advance(TimeSpan.FromHours(1));
+        await new TaskCompletionSource().Task.WaitAsync(context.CancellationToken);
+    }
 }

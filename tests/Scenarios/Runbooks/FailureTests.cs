@@ -114,7 +114,6 @@ public sealed class FailureTests
         (await stage.RunAsync("audit")).Output.ShouldContain("Cancel a run without its clean-up");
     }
 
-    /// <summary>The cordoned nodes, the claimed nodes and the disruption lock.</summary>
     [Theory]
     [Trait("Length", "long")]
     [InlineData("2m", "20h")]
@@ -147,6 +146,7 @@ public sealed class FailureTests
         ended.ShouldHaveSingleItem().Node.ShouldBe("demo-master-1");
     }
 
+    /// <summary>The cordoned nodes, the claimed nodes and the disruption lock.</summary>
     private static async Task<string> HeldAsync(Stage stage)
     {
         await using var records = stage.Records;

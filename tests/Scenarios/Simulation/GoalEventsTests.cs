@@ -18,10 +18,10 @@ public sealed class GoalEventsTests
     [Fact]
     public async Task A_replacement_without_the_checks_of_its_successor_is_found()
     {
-        Simulating.Shipped("master-replace").Without("Turn.Successor");
+        var replace = Simulating.Shipped("master-replace").Without("Turn.Successor");
         var careless = Simulating.Shipped("node-remove").Without("CheckAgain");
 
-        var outcome = await Simulating.PlayScriptAsync(Script.Of(masters: 3, "master-replace quota@1"), careless);
+        var outcome = await Simulating.PlayScriptAsync(Script.Of(masters: 3, "master-replace quota@1"), replace, careless);
 
         outcome.Violation.ShouldNotBeNull(outcome.Told()).Promise.ShouldBe(Promise.Successor, outcome.Told());
     }
