@@ -1,6 +1,7 @@
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Repair;
@@ -25,9 +26,14 @@ public sealed class RestartKubelet : NodeActivity, IOnlyChanges
             await scope.NoteAsync(repair => repair with { Remedy = "Its kubelet was restarted." });
             await scope.RestartAsync(node, [.. stopped, NodeUnits.Kubelet]);
         });
-        if (failure is not null)
+        var isRestarted = failure is null || await HasBegunAsync(scope, name);
+        if (!isRestarted)
             scope.Warn($"The kubelet of '{name}' was not restarted. {failure}");
-        scope.Context.Set(Restarted, failure is null);
+        scope.Context.Set(Restarted, isRestarted);
         return Progress.Done;
     }
+
+    /// <summary>A restart may have taken effect before a crash or a lost answer. A reboot would then hit a recovering worker.</summary>
+    private static Task<bool> HasBegunAsync(ClusterScope scope, string name) =>
+        BegunChanges.IncludeAsync(scope, [Change.Of(Verbs.Restart, Subjects.Unit, NodeUnits.Kubelet, name)]);
 }

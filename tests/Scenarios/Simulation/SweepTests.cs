@@ -23,4 +23,17 @@ public sealed class SweepTests
 
         aim.SweptPairs.ShouldBeGreaterThan(100);
     }
+
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task Repair_remembers_its_restart_of_the_kubelet_after_a_crash_without_SSH()
+    {
+        var sweep = new Sweep(pair => pair is { Change.Name: "ssh-away", Moment.IsAfter: true, Crashes: true });
+        var exercise = Exercises.All.Single(one => one.Name == "a stopped kubelet");
+
+        var outcome = await Simulating.PlayAsync(exercise, sweep.Hazard, Simulating.Setup());
+
+        outcome.Violation.ShouldBeNull(outcome.Told());
+        sweep.Played.Select(pair => pair.Moment.Change).ShouldBe(["restart kubelet.service"]);
+    }
 }
