@@ -1,6 +1,5 @@
 using Masterplan.Activities.Backups;
 using Masterplan.Activities.Claims;
-using Masterplan.Activities.Interlocks;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;

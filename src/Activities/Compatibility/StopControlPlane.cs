@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using Masterplan.Activities.Claims;
-using Masterplan.Activities.Interlocks;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;

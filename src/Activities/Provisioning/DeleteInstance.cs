@@ -1,7 +1,6 @@
 using Masterplan.Activities.Claims;
 using Masterplan.Activities.Drains;
 using Masterplan.Activities.Ingress;
-using Masterplan.Activities.Interlocks;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Lifecycle.Masters;
 using Masterplan.Activities.Masters;

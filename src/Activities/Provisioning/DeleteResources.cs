@@ -1,5 +1,4 @@
 using Masterplan.Activities.Claims;
-using Masterplan.Activities.Interlocks;
 using Masterplan.Activities.Lifecycle.Masters;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;

@@ -1,6 +1,5 @@
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Commands;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;

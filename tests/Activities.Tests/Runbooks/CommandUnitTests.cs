@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Commands;
 
 namespace Masterplan.Activities.Tests.Runbooks;

@@ -76,7 +76,7 @@ internal sealed class Aim(SimulationSetup setup, int seed, ClusterSpec? given)
     public Hazard SweepOf(Exercise exercise)
     {
         var played = _sweeps.Where(one => one.Masters == exercise.Masters).SelectMany(one => one.Sweep.Played).ToHashSet();
-        var sweep = new Sweep(pair => !played.Contains(pair));
+        var sweep = new Sweep(pair => exercise.RepeatsPairs || !played.Contains(pair));
         _sweeps.Add((exercise.Masters, sweep));
         return sweep.Hazard;
     }

@@ -8,6 +8,9 @@ internal sealed record Exercise(string Name, IReadOnlyList<string> Workflows, Fu
 {
     public int Masters { get; init; } = 1;
 
+    /// <summary>Its situation gives known steps another outcome, so the sweep plays their pairs again.</summary>
+    public bool RepeatsPairs { get; init; }
+
     public Func<ClusterSpec, ClusterSpec> Adjust { get; init; } = spec => spec;
 
     /// <summary>It runs before each trial, and no hazard meets it.</summary>

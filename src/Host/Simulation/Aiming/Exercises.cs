@@ -231,9 +231,16 @@ internal static class Exercises
         },
     ];
 
-    private static Exercise BadFlag => new("a bad flag", [BootstrapJoinWorkers], Change(WithBadFlag)) { Suspends = true };
+    private static Exercise BadFlag => new("a bad flag", [BootstrapJoinWorkers], Change(WithBadFlag))
+    {
+        Suspends = true,
+        RepeatsPairs = true,
+    };
 
-    private static Exercise ApprovedLoss => new("an approved loss", [WorkflowIds.NodeRemove], ReplaceByTriggerAsync);
+    private static Exercise ApprovedLoss => new("an approved loss", [WorkflowIds.NodeRemove], ReplaceByTriggerAsync)
+    {
+        RepeatsPairs = true,
+    };
 
     private static Exercise NewAddOn => new("a new add-on", [BootstrapAddOns], AddMetricsServerAsync)
     {
@@ -285,7 +292,12 @@ internal static class Exercises
             PrepareAsync = Days(10),
             Hazards = [EtcdHazards.AtLastChange, EtcdHazards.During(RenewalAddOns), FlappingEndpoints],
         },
-        new("expiring certificates", [WorkflowIds.Renewal], Days(360)) { Missed = Shortfalls.NotRenewed },
+        new("expiring certificates", [WorkflowIds.Renewal], Days(360))
+        {
+            Missed = Shortfalls.NotRenewed,
+            // Eleven trials would outlast the cluster's authorities.
+            IsRepeatable = false,
+        },
         new("a new encryption key", [Operation.Of<KeyRotationOperation>().Id], Event("rotate-key"))
         {
             Masters = 3,
