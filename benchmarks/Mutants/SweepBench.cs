@@ -12,8 +12,8 @@ namespace Masterplan.Bench.Mutants;
 /// <summary><c>sweep</c>: the sweep of all shipped workflows, against a history of 400 days.</summary>
 internal static class SweepBench
 {
-    /// <summary>It chooses 3+3 nodes.</summary>
-    private const int HistorySeed = 3;
+    /// <summary>A test proves that its history reaches the last day.</summary>
+    private const int HistorySeed = 7301;
 
     public static Command Create()
     {
