@@ -1,5 +1,4 @@
 using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
 
 namespace Masterplan.Activities.Claims;
 
@@ -16,16 +15,11 @@ internal sealed record Exemption(string Name, Stakes GivesUp)
 
     public static Exemption OnlyMaster { get; } = new("only master", Stakes.ControlPlane);
 
-    public static async Task<List<Exemption>> OfAsync(ClusterScope scope)
-    {
-        List<Exemption> found = scope.Plan.Masters.Count == 1 ? [OnlyMaster] : [];
-        if ((OfStep(scope.Context) ?? await OfRunAsync(scope)) is { } exemption)
-            found.Add(exemption);
-        return found;
-    }
+    /// <summary>The teardowns of early releases have no step that says so.</summary>
+    public static Exemption? OfRun(Footprint run) => run.Reach == Reach.Final ? Teardown : null;
 
     /// <summary>A user's run may call these workflows as its children.</summary>
-    private static Exemption? OfStep(ActivityExecutionContext context)
+    public static Exemption? OfStep(ActivityExecutionContext context)
     {
 #if ELSA
         var workflow = context.WorkflowExecutionContext.Workflow.Identity.DefinitionId;
@@ -39,9 +33,6 @@ internal sealed record Exemption(string Name, Stakes GivesUp)
             _ => (context.Activity as IMayBeExempt)?.ExemptionIn(context),
         };
     }
-
-    private static async Task<Exemption?> OfRunAsync(ClusterScope scope) =>
-        await scope.FootprintAsync() is { Reach: Reach.Final } ? Teardown : null;
 }
 
 /// <summary>A step that does the work of a teardown or a restore, in whichever workflow.</summary>

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Gates;
 using Masterplan.Activities.Hooks;
 using Masterplan.Activities.Kubernetes;

@@ -15,13 +15,21 @@ internal sealed class FactReader(ClusterScope scope, string name)
     /// <summary>Enough to pass over silent masters.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
+    public static async Task<List<Exemption>> ExemptionsAsync(ClusterScope scope)
+    {
+        List<Exemption> found = scope.Plan.Masters.Count == 1 ? [Exemption.OnlyMaster] : [];
+        if ((Exemption.OfStep(scope.Context) ?? Exemption.OfRun(await scope.FootprintAsync())) is { } exemption)
+            found.Add(exemption);
+        return found;
+    }
+
     public async Task<Facts> ReadAsync(Stakes change)
     {
         var facts = new Facts(name) { Has = await PartsAsync(change) };
         if (facts.AtStake(change) == Stakes.None)
             return facts;
 
-        facts = facts with { Exemptions = await Exemption.OfAsync(scope) };
+        facts = facts with { Exemptions = await ExemptionsAsync(scope) };
         var stakes = facts.AtStake(change);
         if (stakes.HasFlag(Stakes.Pods))
             facts = facts with { Drain = await TurnDrain.Of(scope, name)!.ReadAsync(Patience) };

@@ -1,6 +1,7 @@
 using Masterplan.Activities.Claims;
 using Masterplan.Activities.Drains;
 using Masterplan.Activities.Ingress;
+using Masterplan.Activities.Interlocks;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Lifecycle.Masters;
 using Masterplan.Activities.Masters;
@@ -72,7 +73,7 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
     }
 
     private static async Task<bool> HasSurvivorsAsync(ClusterScope scope, PlannedNode node) =>
-        node.Role == NodeRole.Master && await Exemption.OfAsync(scope) is [];
+        node.Role == NodeRole.Master && await FactReader.ExemptionsAsync(scope) is [];
 
     /// <summary>Moves the API's clients and etcd's leader away. A master that does not obey delays its deletion only briefly.</summary>
     private static async Task HandOverAsync(ClusterScope scope, string master)

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Interlocks;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;

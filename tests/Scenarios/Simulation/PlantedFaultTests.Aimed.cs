@@ -1,6 +1,6 @@
 using System.Reflection;
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Claims;
 using Masterplan.Host.Simulation;
 using Masterplan.Host.Simulation.Aiming;
 using Masterplan.Host.Simulation.Checks;

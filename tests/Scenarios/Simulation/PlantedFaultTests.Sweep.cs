@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Backups;
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Interlocks;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Claims;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Runtime.Authoring.State;
 

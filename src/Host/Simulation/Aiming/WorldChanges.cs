@@ -1,6 +1,6 @@
+using Masterplan.Activities.Claims;
 using Masterplan.Activities.Frames;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Scopes;
 using Masterplan.Host.Simulation.Actors;
 using Masterplan.Host.Simulation.Checks;
 using Masterplan.Rehearsal.Kubernetes.Objects;

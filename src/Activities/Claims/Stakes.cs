@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Scopes;
+namespace Masterplan.Activities.Claims;
 
 /// <summary>The things that a change can take away from a node.</summary>
 [Flags]
