@@ -27,10 +27,7 @@ public sealed class FindEndingCertificates : FindClusters
         if (shortest is not { } left || left > context.Get(RenewBefore))
             return Task.FromResult(false);
 
-        if (left <= Urgent)
-            return Task.FromResult(true);
-
-        var window = MaintenanceWindow.Open(plan.Spec.Maintenance, NodeRole.Master, now);
-        return Task.FromResult(window is not null);
+        var rule = left <= Urgent ? CalendarRule.UrgentRenewal : CalendarRule.Renewal;
+        return Task.FromResult(rule.Allows(plan.Spec.Maintenance, NodeRole.Master, now));
     }
 }

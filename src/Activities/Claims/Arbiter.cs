@@ -199,7 +199,7 @@ internal static class Arbiter
     private static Verdict Disrupt(Request.Disrupt disrupt, Situation situation)
     {
         var isOverridden = disrupt.ApprovedAt is { } time && MaintenanceCalendar.IsFrozen(situation.Calendar, time);
-        if (MaintenanceCalendar.IsFrozen(situation.Calendar, situation.Now) && !isOverridden)
+        if (CalendarRule.BegunUpgrade.IsFrozen(situation.Calendar, situation.Now) && !isOverridden)
             return new("Today is among maintenance.freezes");
 
         var others = situation with { Runs = [.. situation.Except(disrupt.Run)] };

@@ -18,7 +18,7 @@ public sealed class FindOpenWindows : FindClusters
         ActivityExecutionContext context, ClusterPlan plan, DateTimeOffset now, CancellationToken cancellationToken)
     {
         var roles = Enum.GetValues<NodeRole>();
-        if (roles.All(role => MaintenanceWindow.Open(plan.Spec.Maintenance, role, now) is null))
+        if (!roles.Any(role => CalendarRule.Reboot.Allows(plan.Spec.Maintenance, role, now)))
             return false;
 
         var scope = new ClusterScope(context, plan, cancellationToken);

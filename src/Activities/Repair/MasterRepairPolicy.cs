@@ -48,7 +48,7 @@ internal static class MasterRepairPolicy
 
     public static string? ObstacleToReboot(ClusterSnapshot snapshot, string master)
     {
-        var isFrozen = MaintenanceCalendar.IsFrozen(snapshot.Plan.Spec.Maintenance, snapshot.At);
+        var isFrozen = CalendarRule.Repair.IsFrozen(snapshot.Plan.Spec.Maintenance, snapshot.At);
         return ObstacleToStart(snapshot, master) ?? (isFrozen ? RepairPolicy.Frozen : null);
     }
 

@@ -75,7 +75,7 @@ internal sealed class RepairPolicy(ClusterSpec spec, DateTimeOffset now)
 
     private string? Obstacle(FailedNodes health, bool needsWitness)
     {
-        if (MaintenanceCalendar.IsFrozen(spec.Maintenance, now))
+        if (CalendarRule.Repair.IsFrozen(spec.Maintenance, now))
             return Frozen;
         if (IsBraked(health))
             return Braked;

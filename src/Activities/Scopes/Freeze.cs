@@ -48,7 +48,7 @@ internal static class Freeze
 
     private static async Task<bool> AppliesAsync(ClusterScope scope)
     {
-        if (!MaintenanceCalendar.IsFrozen(scope.Plan.Spec.Maintenance, scope.Clock.GetUtcNow()))
+        if (!CalendarRule.Schedule.IsFrozen(scope.Plan.Spec.Maintenance, scope.Clock.GetUtcNow()))
             return false;
 
         var instance = scope.Context.WorkflowExecutionContext.Id;

@@ -75,7 +75,7 @@ public sealed class PatchPolicy(ClusterSpec spec, KubernetesVersion current, Pat
         if (shared.Count > 0)
             calendar = calendar with { Masters = calendar.Masters with { Days = shared } };
 
-        if (MaintenanceWindow.Open(calendar, NodeRole.Master, from) is not null)
+        if (CalendarRule.Patch.Allows(calendar, NodeRole.Master, from))
             return from;
 
         return MaintenanceWindow.Next(calendar, NodeRole.Master, from).Opens;

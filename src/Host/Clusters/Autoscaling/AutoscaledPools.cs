@@ -27,7 +27,7 @@ internal sealed class AutoscaledPools(
         var work = await active.ReadAsync(plan.Name, cancellationToken);
         var run = work.Runs.FirstOrDefault(run => Operation.Find(run.Workflow) is WorkerAddOperation or WorkerRemoveOperation);
         var whole = run is null ? null : await instances.GetAsync(run.Id, cancellationToken);
-        var isFrozen = MaintenanceCalendar.IsFrozen(plan.Spec.Maintenance, audit.Now);
+        var isFrozen = CalendarRule.ScaleDown.IsFrozen(plan.Spec.Maintenance, audit.Now);
         return [.. plan.Spec.PoolsOfWorkers().Where(pool => pool.Pool.Autoscale.IsOn())
             .Select(pool => AutoscaledPool.Of(plan, pool.Name, pool.Pool, whole, work) with { IsFrozen = isFrozen })];
     }

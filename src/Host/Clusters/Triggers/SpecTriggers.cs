@@ -180,7 +180,7 @@ internal sealed class SpecTriggers(
     private async Task<bool> MustWaitAsync(ClusterTrigger trigger, CancellationToken cancellationToken)
     {
         var plan = trigger.Plan;
-        var isFrozen = MaintenanceCalendar.IsFrozen(plan.Spec.Maintenance, clock.GetUtcNow());
+        var isFrozen = CalendarRule.Schedule.IsFrozen(plan.Spec.Maintenance, clock.GetUtcNow());
         if (isFrozen && Operation.Find(trigger.Spec.Workflow) is { Disrupts: true })
             return true;
 

@@ -73,21 +73,50 @@ internal sealed class Unattended
         var (now, spec) = (_scene.Now, _scene.Plan.Spec.Maintenance);
         var isSequel = now - _lastDisruption < Sequel;
         _lastDisruption = now;
-        if (IsAttended() || IsRolledBack(change.Before) || IsCertificateUrgent())
+        if (IsRolledBack(change.Before))
             return;
+
         var disruption = change.WasCordoned ? "drained" : "restarted";
         var what = $"'{change.Before.Name}' was {disruption}";
         var runs = string.Join(" or ", _scene.Runs.Workflows);
         var role = _scene.IsMaster(change.Before) ? NodeRole.Master : NodeRole.Worker;
-        var isDrainForReboot =
-            change.WasCordoned && change.Before.WaitsForReboot && _scene.Runs.Has(WorkflowIds.Maintenance);
-        if (MaintenanceCalendar.IsFrozen(spec, now) && !isSequel)
+        var rule = RuleFor(change, role);
+        if (rule.IsFrozen(spec, now) && !isSequel)
             _scene.Break(Promise.Calendar, $"{what} in a freeze, by a run of {runs}.");
-        else if (isDrainForReboot && !WasOpen(role, TimeSpan.Zero) && now - _scene.LastOutage > Sequel)
+        else if (IsLateReboot())
             _scene.Break(Promise.Calendar, $"{what} for a reboot outside the {ClusterPlan.Word(role)}s' window.");
-        else if (!isSequel && !_scene.Runs.HasSoaked && !WasAnyOpen(Sequel) && !IsTriggered() && !IsRepairOfMaster(role))
+        else if (rule.NeedsWindow && !isSequel && !WasAnyOpen(Sequel))
             _scene.Break(Promise.Calendar, $"{what} outside every window, by a run of {runs}.");
+
+        // Each drain for a reboot must begin in the window of its role, also beside other work.
+        bool IsLateReboot() =>
+            rule.WaitsInFreeze && IsDrainForReboot(change)
+            && !CalendarRule.Reboot.Allows(spec, role, now) && now - _scene.LastOutage > Sequel;
     }
+
+    /// <summary>The world does not show which run has disrupted a node, so the most lenient of their rules counts.</summary>
+    private CalendarRule RuleFor(NodeChange change, NodeRole role)
+    {
+        if (IsAttended())
+            return CalendarRule.Person;
+        if (IsCertificateUrgent())
+            return CalendarRule.UrgentRenewal;
+        if (_scene.Runs.HasSoaked)
+            return CalendarRule.BegunUpgrade;
+        if (IsTriggered())
+            return CalendarRule.Schedule;
+
+        // The other masters restart with the address of a new one.
+        if (role == NodeRole.Master && _scene.Runs.Has(WorkflowIds.MasterRepair))
+            return CalendarRule.Repair;
+        if (change.Before.WaitsForReboot)
+            return CalendarRule.Reboot;
+
+        return _scene.Runs.Has(WorkflowIds.Renewal) ? CalendarRule.Renewal : CalendarRule.Patch;
+    }
+
+    private bool IsDrainForReboot(NodeChange change) =>
+        change.WasCordoned && change.Before.WaitsForReboot && _scene.Runs.Has(WorkflowIds.Maintenance);
 
     /// <summary>Without a working run, the disruption is the late effect of one that has stopped.</summary>
     private bool IsAttended()
@@ -114,9 +143,6 @@ internal sealed class Unattended
         var hasOwnRun = _scene.Runs.Workflows.Except(RunWatch.Watched).Any();
         return _scene.Plan.Spec.Triggers.Any(trigger => hasOwnRun || _scene.Runs.Has(trigger.Workflow));
     }
-
-    /// <summary>A repair waits for no window, and the other masters restart with the address of the new one.</summary>
-    private bool IsRepairOfMaster(NodeRole disrupted) => disrupted == NodeRole.Master && _scene.Runs.Has(WorkflowIds.MasterRepair);
 
     private bool IsCertificateUrgent() =>
         _scene.Runs.Has(WorkflowIds.Renewal) && _scene.World.FirstExpiry()?.NotAfter < _scene.Now.AddDays(7);
