@@ -243,6 +243,12 @@ public sealed class RegressionTests
         outcome.ComparedPlans.ShouldBeGreaterThan(1);
     }
 
+    [Fact]
+    [Trait("Length", "long")]
+    public Task A_fetch_cancels_a_users_run_that_waits_for_the_lock() =>
+        Script.Of(masters: 1, "backup; own-runbook#1 cutting-command@4 maintenance@5 second-copy@8")
+            .ShouldReachAsync("run cutting-command | cutting-command was cancelled | A second host");
+
     private static History WithTwoWorkers(string episodes)
     {
         var script = Script.Of(masters: 1, episodes, moreSpec: "");

@@ -6,6 +6,7 @@ using Masterplan.Activities.Steps;
 using Masterplan.Host.Clusters.Claims;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Setup;
+using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Runs;
 using Microsoft.EntityFrameworkCore;
 
@@ -221,10 +222,18 @@ internal sealed class RecordsFetch(OperationScope scope)
         }
     }
 
+    /// <summary>A user's run may hold no claim yet, while the other copy has taken it to its end.</summary>
     private async Task<List<string>> RootRunsAsync()
     {
         var runs = await scope.Get<ActiveRuns>().ListAsync(scope.Cluster, _token);
-        return [.. runs.Where(run => !ClusterWorkflows.IsPart(run, runs)).Select(run => run.Id)];
+        var worked = await scope.Get<UsersRuns>().WorkingOnAsync(scope.Cluster, _token);
+        var filter = new InstanceFilter { CorrelationId = scope.Cluster, Status = WorkflowStatus.Running, Take = int.MaxValue };
+        var started = await scope.Get<IWorkflowInstances>().ListAsync(filter, _token);
+
+        var roots = runs.Where(run => !ClusterWorkflows.IsPart(run, runs))
+            .Concat(worked)
+            .Concat(started.Items.Where(run => run.IsRoot && UsersRuns.Includes(run)));
+        return [.. roots.Select(run => run.Id).Distinct()];
     }
 
     private async Task CancelAsync(string run)
