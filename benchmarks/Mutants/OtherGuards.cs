@@ -12,6 +12,8 @@ internal static class OtherGuards
             "cluster-recovery/TakeLock", "cluster-restore/TakeLock", "cluster-rollback/TakeLock",
             "drain-cleanup/TakeLock", "worker-repair/TakeLock", "master-repair/TakeLock",
         ],
+        ["The step that stops the node makes up for the missing drain or lock."] =
+            ["node-reboot/Turn.Drain", "node-reboot/Turn.RebootLock", "node-remove/Turn.LastDrain"],
         ["'Remove masters' waits for the same members, and a drain spares the last API server."] =
             ["master-remove/StayingHealthy"],
         ["The lock in the next step waits for the cancelled run."] = ["drain-cleanup/OthersEnded"],

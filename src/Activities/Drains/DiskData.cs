@@ -2,6 +2,7 @@ using k8s;
 using k8s.Models;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 using Masterplan.Activities.Workloads;
 
@@ -33,6 +34,27 @@ internal static class DiskData
         return [.. local.Select(volume => LossOf(volume, name)), .. folders];
     }
 
+    /// <summary>The losses that this consent must cover before the node's machine is deleted.</summary>
+    public static async Task<List<string>> NeedingConsentAsync(
+        KubernetesApi api, string name, LossConsent consent, CancellationToken cancellationToken)
+    {
+        var losses = await LossesAsync(api, name, withFolders: false, cancellationToken);
+        if (consent.ListedAt is not { } listedAt)
+            return losses;
+
+        foreach (var pod in await api.PodsOnAsync(name, cancellationToken))
+        {
+            // A saved plan lists the loss of any replica.
+            var identities = new LossIdentities();
+            identities.Note(pod);
+            var unlisted = LossesOf(pod).Where(loss => consent.Uncovered([identities.Of(loss)]).Count > 0).ToList();
+            if (unlisted.Count > 0 && !await IsSuccessorAsync(api, pod, listedAt, cancellationToken))
+                losses.AddRange(unlisted);
+        }
+
+        return losses;
+    }
+
     /// <summary>Warns of each loss once in a turn. After a new one, the step must wait until the warning is stored.</summary>
     public static bool Announce(ActivityExecutionContext context, IEnumerable<string> losses)
     {
@@ -46,6 +68,18 @@ internal static class DiskData
         further.ForEach(loss => context.AddExecutionLogEntry("Warning", loss));
         owner.SetProperty(Property, string.Join('\n', named.Concat(further)));
         return true;
+    }
+
+    /// <summary>An earlier drain of the run may have moved a replica here, whose predecessor the list has named.</summary>
+    private static async Task<bool> IsSuccessorAsync(
+        KubernetesApi api, V1Pod pod, DateTimeOffset listedAt, CancellationToken cancellationToken)
+    {
+        if (pod.GetController() is not { } owner || pod.CreationTimestamp()?.ToUniversalTime() < listedAt.UtcDateTime)
+            return false;
+
+        var path = $"/apis/{owner.ApiVersion}/namespaces/{pod.Namespace()}/{owner.Kind.ToLowerInvariant()}s/{owner.Name}";
+        var controller = await api.GetAsync(path, cancellationToken);
+        return controller?["metadata"]?["creationTimestamp"]?.GetValue<DateTimeOffset>() <= listedAt;
     }
 
     private static bool IsOn(V1Node node, V1PersistentVolume volume, IEnumerable<V1Pod> pods)

@@ -30,8 +30,6 @@ public sealed class DrainNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrupt
     {
         TurnDrain.Of(scope, name)?.NoteStart();
         var forGood = scope.Context.Get(ForGood);
-        if (forGood)
-            await ConfirmLossesAsync(scope, name);
 
         // A drained master is rebooted or deleted next.
         return await scope.Interlock.ObstacleAsync(scope, name, Stakes.ApiServer)
@@ -42,6 +40,8 @@ public sealed class DrainNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrupt
     /// <summary>Null once the node is drained.</summary>
     internal static async Task<Progress?> AdvanceAsync(ClusterScope scope, string name, bool forGood)
     {
+        if (forGood && !NodeDrain.HasBegun(scope.Context))
+            await ConfirmLossesAsync(scope, name);
         if (await scope.Service<IGate>().PrepareDrainAsync(scope, name) is { } preparing)
             return preparing;
         if (await DrainAdmission.WaitAsync(scope, name) is { } limited)
@@ -54,16 +54,15 @@ public sealed class DrainNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrupt
         return node is null ? null : await NodeDrain.AdvanceAsync(scope, api, node, forGood);
     }
 
+    /// <summary>After its eviction, no pod shows any more that a folder has data.</summary>
     private static async Task ConfirmLossesAsync(ClusterScope scope, string node)
     {
-        const string Confirmed = "LossesConfirmed";
-        if (scope.Context.GetProperty<bool>(Confirmed) || await scope.FindApiServerAsync() is not { } api)
+        if (await scope.FindApiServerAsync() is not { } api)
             return;
 
-        var losses = await DiskData.LossesAsync(api, node, withFolders: false, scope.CancellationToken);
+        var losses = await DiskData.NeedingConsentAsync(api, node, await LossConsent.OfAsync(scope), scope.CancellationToken);
         if (losses.Count > 0)
             await DataLoss.OfVolumes(node, losses).ConfirmAsync(scope);
-        scope.Context.SetProperty(Confirmed, true);
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => PreviewAsync(scope, NodeOf(scope), scope.Context.Get(ForGood));

@@ -8,38 +8,32 @@ using Masterplan.Activities.Steps;
 namespace Masterplan.Activities.Drains;
 
 /// <summary>The drain that a turn owes its node. A branch can miss it, and a person can undo it.</summary>
-internal sealed class TurnDrain(ClusterScope scope, string node, ActivityExecutionContext turn)
+internal sealed class TurnDrain(ClusterScope scope, string node, OwedDrain owed, ActivityExecutionContext keeper)
 {
-    /// <summary>The pods that the last complete drain has left on purpose.</summary>
-    private const string StayingProperty = "StayingPods";
-
     /// <summary>If the run continues from here, a person has skipped the drain, or has drawn a way past its failure.</summary>
     private const string Unfinished = "unfinished";
 
     /// <summary>Null outside a turn that drains this node.</summary>
     public static TurnDrain? Of(ClusterScope scope, string node)
     {
-        var draining = Turn.Around(scope.Context)
-            .Where(turn => Turn.IsOf(turn, scope.Cluster, node))
-            .FirstOrDefault(turn => turn.GetProperty<bool>(Turn.DrainsKey) || turn.GetProperty<bool>(Turn.DrainsForGoodKey));
-        return draining is null ? null : new(scope, node, draining);
+        var (drain, keeper) = OwedDrain.Around(scope.Context, scope.Run).FirstOrDefault(one => one.Drain.IsOf(scope.Cluster, node));
+        return drain is null ? null : new(scope, node, drain, keeper);
     }
 
-    private bool IsForGood => turn.GetProperty<bool>(Turn.DrainsForGoodKey);
+    private bool IsForGood => owed.IsForGood;
 
-    public void NoteStart() => turn.SetProperty(StayingProperty, Unfinished);
+    public void NoteStart() => keeper.SetProperty(Turn.StayingKey, Unfinished);
 
     /// <summary>A controller would bring an evicted pod back without end. Any other pod that has arrived needs another drain.</summary>
     public void NoteEnd(IEnumerable<V1Pod> left)
     {
         var staying = left.Where(pod => pod.GetController() is not null || pod.Metadata.DeletionTimestamp is not null);
-        turn.SetProperty(StayingProperty, string.Join(' ', staying.Select(pod => pod.Uid())));
+        keeper.SetProperty(Turn.StayingKey, string.Join(' ', staying.Select(pod => pod.Uid())));
     }
 
     public async Task<Observed<DrainState>> ReadAsync(TimeSpan patience)
     {
-        var noted = turn.GetProperty<string>(StayingProperty) ?? "";
-        if (noted == Unfinished)
+        if (owed.Staying == Unfinished)
             return new(new(IsDrained: true));
 
         // The last attempt of a repeated drain finds the node empty, and removes its extra replicas.
@@ -53,14 +47,14 @@ internal sealed class TurnDrain(ClusterScope scope, string node, ActivityExecuti
                 return new DrainState(IsDrained: true);
 
             var pods = DrainPlan.Leaving(await api.PodsOnAsync(node, reading.CancellationToken));
-            return new(found.IsCordoned() && !pods.ExceptBy(noted.Split(' '), pod => pod.Uid()).Any());
+            return new(found.IsCordoned() && !pods.ExceptBy(owed.Staying.Split(' '), pod => pod.Uid()).Any());
         });
     }
 
     /// <summary>Drains the node within the current step. Null once that is done.</summary>
     public async Task<Progress?> RepeatAsync()
     {
-        if (await DrainNode.AdvanceAsync(scope, node, IsForGood) is { } draining)
+        if (await DrainNode.AdvanceAsync(scope.OnBehalfOf(owed.Run), node, IsForGood) is { } draining)
             return draining;
 
         NodeDrain.ForgetPods(scope.Context);

@@ -88,6 +88,8 @@ public sealed class NodeTurn : Frame, ICatchesFaults
         context.SetProperty(Turn.ReasonKey, rules.Reason);
         if (rules.Drains)
             context.SetProperty(rules.Removes ? Turn.DrainsForGoodKey : Turn.DrainsKey, true);
+        if (rules.Reboots)
+            context.SetProperty(Turn.RebootsKey, true);
         NotePurpose(context, rules.LockPurpose);
         return BeginAsync(context);
     }

@@ -10,7 +10,7 @@ using Masterplan.Activities.Scopes;
 namespace Masterplan.Activities.Interlocks;
 
 /// <summary>Reads only the facts that a change puts at stake, over connections that no step holds.</summary>
-internal sealed class FactReader(ClusterScope scope, string name)
+internal sealed class FactReader(ClusterScope scope, string name, LossConsent consent)
 {
     /// <summary>Enough to pass over silent masters.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
@@ -68,7 +68,7 @@ internal sealed class FactReader(ClusterScope scope, string name)
     private async Task<List<string>> LossesAsync(ClusterScope reading)
     {
         var api = await reading.AnyApiServerAsync();
-        return await DiskData.LossesAsync(api, name, withFolders: false, reading.CancellationToken);
+        return await DiskData.NeedingConsentAsync(api, name, consent, reading.CancellationToken);
     }
 
     private async Task<Member> MemberAsync(EtcdCluster etcd, Stakes change)

@@ -106,7 +106,7 @@ internal sealed record Facts(string Node)
 
     public Observed<DrainState> Drain { get; init; }
 
-    /// <summary>One sentence for each local volume.</summary>
+    /// <summary>One sentence for each local volume or folder.</summary>
     public Observed<List<string>> Losses { get; init; }
 
     public Stakes AtStake(Stakes change) =>

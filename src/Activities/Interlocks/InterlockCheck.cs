@@ -27,7 +27,7 @@ internal sealed class InterlockCheck(Func<Stakes, Facts, LossConsent, Ruling> de
         if (scope.Preview is not null)
             stakes &= ~Stakes.ApiServer;
 
-        var facts = await new FactReader(scope, node).ReadAsync(stakes);
+        var facts = await new FactReader(scope, node, LossConsent.All).ReadAsync(stakes);
         return decide(stakes, facts, LossConsent.All) is Ruling.Wait wait ? ProgressOf(wait) : null;
     }
 
@@ -60,19 +60,9 @@ internal sealed class InterlockCheck(Func<Stakes, Facts, LossConsent, Ruling> de
     private async Task<(Facts Facts, Ruling Ruling)> RuleAsync(ClusterScope scope, string node, Stakes stakes)
     {
         var rival = ClaimOf(scope, node).FindRival(scope.Service<ClaimBook>(), scope.Cluster, scope.Clock.GetUtcNow());
-        var facts = await new FactReader(scope, node).ReadAsync(stakes) with { StoppingMaster = rival };
-        var mayLoseData = facts.AtStake(stakes).HasFlag(Stakes.Disk) && facts.Losses.Value is not [];
-        var consent = mayLoseData ? await ConsentAsync(scope) : LossConsent.None;
+        var consent = stakes.HasFlag(Stakes.Disk) ? await LossConsent.OfAsync(scope) : LossConsent.None;
+        var facts = await new FactReader(scope, node, consent).ReadAsync(stakes) with { StoppingMaster = rival };
         return (facts, decide(stakes, facts, consent));
-    }
-
-    /// <summary>A recovery has announced the loss of its machines, and must not wait for the API that it restores.</summary>
-    private static async Task<LossConsent> ConsentAsync(ClusterScope scope)
-    {
-        if (scope.FindService<ILossApprovals>() is not { } approvals || await scope.FootprintAsync() is { Reach: Reach.Alone })
-            return LossConsent.All;
-
-        return await approvals.ConsentAsync(scope.Context.WorkflowExecutionContext.Id, scope.CancellationToken);
     }
 
     private static void ThrowIfWaiting(ClusterScope scope, Ruling ruling)

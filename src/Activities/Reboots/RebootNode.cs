@@ -1,5 +1,6 @@
 using Masterplan.Activities.AddOns;
 using Masterplan.Activities.Drains;
+using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Masters;
 using Masterplan.Activities.Nodes;
@@ -47,6 +48,9 @@ public sealed class RebootNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrup
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
+        if (await TakeRebootLock.MakeUpAsync(scope, name) is { } locked)
+            return locked;
+
         await using var node = await scope.OpenAsync(name);
         var boot = (await node.MustRunAsync(scope.CancellationToken, "cat", BootIdPath)).Trim();
         var hasUpdate = await NeedsRebootAsync(scope, node);

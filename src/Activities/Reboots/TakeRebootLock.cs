@@ -12,7 +12,36 @@ namespace Masterplan.Activities.Etcd;
     DisplayName = "Take reboot lock")]
 public sealed class TakeRebootLock : NodeActivity, IUnplanned, IDisruptsNode, ISafeguard
 {
-    protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
+    private const string TakesProperty = "TakesRebootLock";
+
+    protected override Task<Progress> AttemptAsync(ClusterScope scope, string name) => TryAsync(scope, name);
+
+    /// <summary>Takes the lock for a turn whose branch has missed this step. Null once the run may reboot.</summary>
+    internal static async Task<Progress?> MakeUpAsync(ClusterScope scope, string name)
+    {
+        var isOwed = Turn.Around(scope.Context)
+            .Any(turn => Turn.IsOf(turn, scope.Cluster, name) && turn.GetProperty<bool>(Turn.RebootsKey));
+        if (!isOwed)
+            return null;
+
+        // The claim precedes the lock, so it must not pass for the lock at the next attempt.
+        if (!scope.Context.GetProperty<bool>(TakesProperty))
+        {
+            if ((await scope.NodeAsync(name)).RebootRun == scope.Run)
+                return null;
+
+            scope.Context.SetProperty(TakesProperty, true);
+            return Progress.NotYet($"Node '{name}' needs the reboot lock", TimeSpan.Zero);
+        }
+
+        if (await TryAsync(scope, name) is { IsDone: false } waiting)
+            return waiting;
+
+        scope.Context.SetProperty(TakesProperty, false);
+        return null;
+    }
+
+    private static async Task<Progress> TryAsync(ClusterScope scope, string name)
     {
         var machineId = await MachineIdAsync(scope, name);
         var memory = await scope.NodeAsync(name);

@@ -43,7 +43,7 @@ public sealed class ClusterScope
 
     public string Cluster => Plan.Name;
 
-    public string Run { get; }
+    public string Run { get; private init; }
 
     /// <summary>
     /// Child workflows receive the run that a person or schedule started as their input "Run".
@@ -63,6 +63,8 @@ public sealed class ClusterScope
         var inherited = new Dictionary<string, string>();
         if (Turn.AroundOrCalling(parent) is { } turn && !ReadingTurn.Surrounds(parent))
             inherited[Turn.CallerInput] = turn;
+        if (OwedDrain.Around(parent, RunOf(parent)).FirstOrDefault().Drain is { } owed)
+            inherited[Turn.DrainInput] = $"{owed}";
         if (!declared.Any(name => name is "Run" or "Spec") || given.Contains("Cluster"))
             return inherited;
 
@@ -105,6 +107,9 @@ public sealed class ClusterScope
     /// </summary>
     internal ClusterScope Until(CancellationToken deadline) =>
         new(Service<IServiceProvider>(), Run, Plan, deadline) { IsReading = true };
+
+    /// <summary>For work that a step does on behalf of a calling run, which owns the resulting claims.</summary>
+    internal ClusterScope OnBehalfOf(string run) => run == Run ? this : new(Context, Plan, CancellationToken) { Run = run };
 
     internal bool IsReading { get; private init; }
 

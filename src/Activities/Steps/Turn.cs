@@ -13,6 +13,15 @@ internal static class Turn
     /// <summary>The workflows that a turn calls, directly or not, get its node as this input.</summary>
     public const string CallerInput = "InTurnOf";
 
+    /// <summary>They also get the <see cref="OwedDrain"/> of that turn.</summary>
+    public const string DrainInput = "DrainOfTurn";
+
+    /// <summary>The pods that the turn's last complete drain has left on purpose.</summary>
+    public const string StayingKey = "StayingPods";
+
+    /// <summary>A turn that must hold the reboot lock has this property.</summary>
+    public const string RebootsKey = "Reboots";
+
     /// <summary>A turn that must drain its node has one of these properties.</summary>
     public const string DrainsKey = "Drains";
 

@@ -88,6 +88,63 @@ public sealed class ConsequencesTests
         await ShouldAskForLaterVolumeAsync(remote);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_hostPath_that_gets_data_after_the_question_needs_an_approval(bool isDuringDrain)
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(workers: 2);
+        await stage.KubectlSucceedsAsync("label namespace default pod-security.kubernetes.io/enforce=privileged");
+        await AddFolderAsync(stage, "listed");
+        await stage.KubectlSucceedsAsync("create pdb strict --selector app=listed --min-available 1");
+        var listed = (await stage.RunAsync("worker-replace", "demo", "worker-2", "--dry-run")).Texts("losses");
+        var key = await stage.KeyAsync();
+        if (!isDuringDrain)
+            await AddFolderAsync(stage, "later");
+        var remote = await stage.ServeAsync(TestContext.Current.CancellationToken, role: "admin");
+        using var http = stage.Http(new(remote.Address));
+        http.DefaultRequestHeaders.Authorization = new("ApiKey", key);
+
+        var path = $"workflows/worker-replace?acceptedLosses={LossConsent.Of(listed)}";
+        (await http.PostAsJsonAsync(path, new { cluster = "demo", node = "demo-worker-2" })).EnsureSuccessStatusCode();
+        if (isDuringDrain)
+        {
+            await stage.UntilAsync(async () => (await stage.KubectlAsync("get", "nodes")).Output.Contains("SchedulingDisabled"));
+            await Task.Delay(TimeSpan.FromMinutes(1), stage.Clock, TestContext.Current.CancellationToken);
+            await AddFolderAsync(stage, "later");
+        }
+
+        await stage.KubectlSucceedsAsync("delete pdb strict");
+        await ShouldAskAsync(remote, "Pod 'default/later' loses the data of its hostPath /srv/later on 'demo-worker-2'.");
+    }
+
+    [Fact]
+    public async Task A_replica_with_a_hostPath_that_the_run_has_moved_needs_no_approval()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(workers: 2);
+        await stage.KubectlSucceedsAsync("label namespace default pod-security.kubernetes.io/enforce=privileged");
+        var deployment = stage.Write("""
+            apiVersion: apps/v1
+            kind: Deployment
+            metadata: {name: cache}
+            spec:
+              replicas: 2
+              selector: {matchLabels: {app: cache}}
+              template:
+                metadata: {labels: {app: cache}}
+                spec: {containers: [{name: app, image: web:1}], volumes: [{name: data, hostPath: {path: /srv/cache}}]}
+            """);
+        await stage.KubectlSucceedsAsync($"apply -f {deployment}");
+        await stage.KubectlSucceedsAsync("rollout status deployment/cache");
+        var saved = stage.Write("") + ".plan";
+        var spec = stage.Write($"masters: {{count: 1}}\nworkers: {{count: 0}}\nworkerPools: [{{name: big, count: 1}}]\n{Bare}");
+        (await stage.SucceedAsync($"apply demo --spec {spec} --dry-run --out {saved}")).Output.ShouldContain("its hostPath /srv/cache");
+
+        await stage.SucceedAsync($"apply demo --plan {saved}");
+    }
+
     [Fact]
     public async Task The_plan_of_a_recovery_starts_a_master_that_is_still_stopping()
     {
@@ -101,11 +158,29 @@ public sealed class ConsequencesTests
         plan.Steps().ShouldContain(step => step.Contains("Start") && step.Contains("demo-master-2"), plan.Output);
     }
 
-    private static async Task ShouldAskForLaterVolumeAsync(Remote remote)
+    private static Task ShouldAskForLaterVolumeAsync(Remote remote) =>
+        ShouldAskAsync(remote, "PersistentVolume 'later' loses its data, which is on the disk of 'demo-worker-2'.");
+
+    private static async Task AddFolderAsync(Stage stage, string name)
+    {
+        var pod = stage.Write($$"""
+            apiVersion: v1
+            kind: Pod
+            metadata: {name: {{name}}, labels: {app: {{name}} } }
+            spec:
+              nodeName: demo-worker-2
+              containers: [{name: app, image: web:1}]
+              volumes: [{name: data, hostPath: {path: /srv/{{name}} } }]
+            """);
+        await stage.KubectlSucceedsAsync($"apply -f {pod}");
+        await stage.KubectlSucceedsAsync($"wait --for=condition=Ready pod/{name}");
+    }
+
+    private static async Task ShouldAskAsync(Remote remote, string loss)
     {
         await remote.Stage.UntilAsync(async () => (await remote.RunAsync("approvals")).Output.Contains("open"));
         var question = (await remote.RunAsync("approvals")).Lines.ShouldHaveSingleItem();
-        question["plan"].ShouldBe("PersistentVolume 'later' loses its data, which is on the disk of 'demo-worker-2'.");
+        question["plan"].ShouldBe(loss);
 
         (await remote.RunAsync("approvals", "approve", question["id"])).ShouldSucceed();
         await remote.Stage.UntilAsync(async () => await remote.Stage.StatusOfAsync(question["run"]) == "succeeded");

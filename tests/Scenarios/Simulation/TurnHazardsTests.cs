@@ -27,6 +27,10 @@ public sealed class TurnHazardsTests
         ShouldHoldAsync(exercise, Hazard.None, "has succeeded", Simulating.Shipped(workflow).Without(drain));
 
     [Fact]
+    public Task A_branch_without_the_reboot_lock_waits_for_it() =>
+        ShouldHoldAsync("a blocked reboot", HostHazards.HeldRebootLock, "releases the reboot lock", Simulating.Shipped("node-reboot").Without("Turn.RebootLock"));
+
+    [Fact]
     public Task A_bootstrap_waits_for_groups_that_are_listed_late() => ShouldHoldAsync("a bootstrap", HostHazards.Slowness, "slowly");
 
     private static async Task ShouldHoldAsync(string name, Hazard hazard, string situation, params JsonNode[] edits)

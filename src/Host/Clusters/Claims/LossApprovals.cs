@@ -35,11 +35,11 @@ internal sealed class LossApprovals(
         var approved = (await book.ListAsync(cluster: null, cancellationToken))
             .Where(approval => approval is { Step: null, Decision: Approval.Approved } && line.Exists(run => run.Id == approval.Run))
             .ToList();
-        if (approved.Count == 0)
+        if (approved.Count == 0 && started.CoversAll)
             return started;
 
         var shown = LossConsent.Of(approved.SelectMany(approval => approval.Consequences));
-        return new([.. started.Digests ?? [], .. shown.Digests!]);
+        return new([.. started.Digests ?? [], .. shown.Digests!]) { ListedAt = line[^1].CreatedAt };
     }
 
     public async Task RequireAsync(ClusterScope scope, DataLoss loss)
