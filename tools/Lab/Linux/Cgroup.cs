@@ -59,11 +59,26 @@ internal static class Cgroup
             var started = TimeProvider.System.GetTimestamp();
             while (Directory.Exists(top) && !await TryEndAsync(top))
             {
+                Thaw(Path.Combine("/sys/fs/cgroup/freezer", lab, group));
                 if (TimeProvider.System.GetElapsedTime(started) > Patience)
                     throw new LabException(
                         $"The control group '{top}' could not be removed; look for processes in its cgroup.procs that cannot be killed.");
                 await Task.Delay(TimeSpan.FromMilliseconds(10), TimeProvider.System);
             }
+        }
+    }
+
+    /// <summary>With version 1 of control groups, runc briefly freezes a new container, and a frozen process cannot die.</summary>
+    private static void Thaw(string top)
+    {
+        try
+        {
+            foreach (var state in Directory.GetFiles(top, "freezer.state", SearchOption.AllDirectories))
+                File.WriteAllText(state, "THAWED");
+        }
+        catch (IOException)
+        {
+            // There is no such freezer, or the group has just gone.
         }
     }
 
