@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Specs;
+using Masterplan.Activities.Tests;
 
 namespace Masterplan.Host.Tests.Manual;
 
