@@ -136,6 +136,7 @@ public sealed class RunOperation : NamedClusterActivity, ISucceedsInPreview, IGi
             return Progress.NotYet(Working(run));
         if (!context.Get(CancelIfSuspended))
         {
+            context.MarkAsStop();
             var pause = Spent(context) > LongRun ? SlowPause : (TimeSpan?)null;
             return Progress.NotYet($"Run '{run}' is suspended: {result.Problem}", pause);
         }

@@ -74,7 +74,11 @@ public sealed class BulkDispatchWorkflows : Activity
         var progress = context.GetProperty<BulkProgress>(ProgressKey)!;
         progress.Ended++;
         if (end.IsFailed && ChildFaulted is null)
+        {
             progress.Failed.Add(end with { WorkflowOutput = null });
+            context.MarkAsStop();
+        }
+
         context.JournalData["ended"] = progress.Ended;
         context.JournalData["total"] = progress.Total;
         if (progress.Next < progress.Total && !progress.AwaitsBatch())

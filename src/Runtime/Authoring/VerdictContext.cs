@@ -20,4 +20,12 @@ public static class VerdictContext
         workflow.Checkpoint.Resolved.Add((context.Id, "Faulted"));
         workflow.FinishReason = FinishReason.Faulted;
     }
+
+    /// <summary>The step waits for a person. Until it has ended, no other branch may cancel it.</summary>
+    public static void MarkAsStop(this ActivityExecutionContext context)
+    {
+        context.State.IsStop = true;
+        context.WorkflowExecutionContext.Stops.Add(context);
+        context.MarkChanged();
+    }
 }

@@ -67,7 +67,7 @@ public sealed partial class WorkflowExecutionContext
         Contexts[state.Id] = context;
         if (state.Status == ActivityStatus.Pending)
             Pending[state.Sequence] = context;
-        if (state.IsStop)
+        if (state.IsStop || state.Status == ActivityStatus.Faulted)
             Stops.Add(context);
         if (state.IsDetached && !context.IsCompleted)
             Detached.Add(context);
@@ -101,6 +101,7 @@ public sealed partial class WorkflowExecutionContext
     internal void Requeue(ActivityExecutionContext context)
     {
         context.State.Sequence = Instance.NextWork();
+        context.MarkAsStop();
         context.State.Retries++;
         context.Exception = null;
         if (context.Activity is not IScope)

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Masterplan.Runtime.Activities;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Store.Engines;
@@ -194,9 +193,7 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
         context.AddExecutionLogEntry("Faulted", error.Message);
         workflow.Checkpoint.Executions[context.Id] = context;
         workflow.Checkpoint.NewIncidents.Add(IncidentOf(context, error));
-        context.State.IsStop |= context.ActivityNode.Handling is not null || error is ChildFailedException;
-        if (context.State.IsStop)
-            workflow.Stops.Add(context);
+        context.MarkAsStop();
         if (error is RunLimitException || context.IsInCleanUp)
             return;
         var suspends = workflow.Graph.Nodes.Any(node => options.SuspendsWith(node.Descriptor.ClrType));

@@ -35,6 +35,7 @@ internal sealed class InstanceExecution(
             _items = new Queue<WorkItemRow>(await services.Store.WorkItemsAsync(Instance.Id));
         if (workflow.CancellationToken.IsCancellationRequested && DeferredCancel.IsWaiting(workflow))
             return await ReloadAsync();
+        await SuspendedChildren.MarkCallersAsync(workflow, services.Store);
         try
         {
             if (stopping.IsCancellationRequested || !await TakeStepAsync())

@@ -24,8 +24,15 @@ internal static class StepOrder
 
     private static bool WouldHideStop(ActivityExecutionContext step)
     {
-        var stops = step.WorkflowExecutionContext.Stops;
-        return stops.Count > 0 && !stops.Contains(step) && ReachOf(step) is { HasStop: true };
+        var workflow = step.WorkflowExecutionContext;
+        if (workflow.Stops.Count == 0 || ReachOf(step) is not { } reach)
+            return false;
+
+        // A retry may be waiting for this very step, if that is part of another retry or of a clean-up.
+        var isAwaited = workflow.Detached.Count > 0 || workflow.Stops.Any(stop => stop.Contains(step));
+        return workflow.Stops
+            .Where(stop => !isAwaited || stop.Status == ActivityStatus.Faulted)
+            .Any(stop => reach.Contains(stop) && !stop.Contains(step));
     }
 
     /// <summary>The container whose other steps this one may cancel.</summary>

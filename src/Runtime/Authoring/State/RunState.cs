@@ -29,7 +29,7 @@ internal sealed class ContextState
     /// <summary>Retries by users after incidents.</summary>
     public int Retries { get; set; }
 
-    /// <summary>The step has stopped the run with a no. No other branch may cancel it, even during a retry.</summary>
+    /// <summary>The step, or a run that it waits for, has had an incident. No other branch may cancel it, even during a retry.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsStop { get; set; }
 

@@ -77,11 +77,15 @@ internal sealed class RunModel
         var innermost = _leaving.Where(one => !_leaving.Exists(other => other != one && other.Path.Contains(one)));
         if (_leaving.Count > 0 && !innermost.Intersect(visit.Path).Any())
             return false;
+
+        var isAwaited = _leaving.Count > 0 || _stops.Intersect(visit.Path).Any();
+        var stops = _stops.Except(visit.Path).Where(stop => !isAwaited || _waiting.Exists(one => one.Visit == stop));
+        var stopped = stops.SelectMany(stop => stop.Path).ToList();
         if (visit is { Step.Kind: Kind.Break, Loop: { } loop })
-            return !HasStop(loop);
+            return !stopped.Contains(loop);
 
         var cancelsOthers = !visit.HasStarted && (visit.Step.Kind is Kind.End or Kind.Break || visit.Chart.HasWonRace(visit));
-        return !cancelsOthers || !_stops.SelectMany(stop => stop.Path).Any(stop => stop.Chart == visit.Chart);
+        return !cancelsOthers || !stopped.Exists(stop => stop.Chart == visit.Chart);
     }
 
     private void Execute(Visit visit)
@@ -122,8 +126,7 @@ internal sealed class RunModel
     /// <summary>A person retries a step that fails once, and skips all others.</summary>
     private void Incident(Visit visit)
     {
-        if (visit.Step.IsAlways)
-            _stops.Add(visit);
+        _stops.Add(visit);
         if (visit is { Step.Kind: Kind.Fault, IsStuck: false })
             Wait(visit, '!', () => Enqueue(visit, () => Complete(visit)));
         else
