@@ -59,7 +59,7 @@ internal static class WebRoutes
         services.AddHostedService<TriggerWatch>();
         services.AddSignalR().AddJsonProtocol(json => json.PayloadSerializerOptions = ElsaJson.Options);
         return services.AddSingleton<ObservedInstances>().AddHostedService<InstanceBroadcast>().AddHostedService<HostGauges>()
-            .AddSingleton<FrequentBackupRuns>()
+            .AddSingleton<FrequentBackupRuns>().AddSingleton<RunDeletion>()
             .AddSingleton(new RetentionSettings()).AddHostedService<RunRetention>().AddHostedService<ServiceWatch>().AddMeasures();
     }
 

@@ -188,6 +188,7 @@ internal sealed class WorkflowInstances(RuntimeStore store) : IWorkflowInstances
             return 0;
         foreach (var table in PerInstance)
             session.Execute($"DELETE FROM {table} WHERE InstanceId=@p0", id);
+        session.FreesSpace = true;
         return 1;
     }
 

@@ -55,8 +55,12 @@ internal sealed class RuntimeStore(
         return true;
     });
 
-    /// <summary>Releases the leases of a process that has died.</summary>
-    public Task TakeOverAsync() => WriteAsync(session => session.Execute(Sql.TakeOver));
+    /// <summary>Releases the leases of a process that has died, and the space that an earlier release has left unused.</summary>
+    public Task TakeOverAsync() => WriteAsync(session =>
+    {
+        session.FreesSpace = true;
+        return session.Execute(Sql.TakeOver);
+    });
 
     public Task RenewLeasesAsync() =>
         WriteAsync(session => session.Execute(Sql.Renew, options.HostName, time.GetUtcNow() + options.LeaseDuration));

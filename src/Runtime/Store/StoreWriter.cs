@@ -147,6 +147,8 @@ internal sealed class StoreWriter : IAsyncDisposable
             return false;
         }
 
+        if (_session.FreesSpace)
+            _engine.FreeSpace(_session);
         foreach (var request in batch)
             request.Committed();
         error = null;

@@ -16,9 +16,12 @@ internal sealed class WriteSession(DbConnection connection, StoreEngine engine) 
     /// <summary>True if a batched statement failed. All requests in the transaction are then rolled back.</summary>
     public bool HasFailed { get; private set; }
 
+    /// <summary>A write sets this if it may leave much unused space in the database.</summary>
+    public bool FreesSpace { get; set; }
+
     public void Begin()
     {
-        HasFailed = false;
+        (HasFailed, FreesSpace) = (false, false);
         Add(new SqlStatement(engine.Begin));
     }
 

@@ -1,4 +1,3 @@
-using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Setup;
 using Masterplan.Runtime.Authoring;
@@ -8,7 +7,7 @@ using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Runs;
 
-internal sealed class RunRetention(IWorkflowInstances instances, RunDetails details, ChangeLog changes, TimeProvider clock,
+internal sealed class RunRetention(IWorkflowInstances instances, RunDetails details, RunDeletion deletion, TimeProvider clock,
     RetentionSettings settings, FrequentBackupRuns frequent, ILogger<RunRetention> log) : BackgroundService
 {
     private const int Batch = 100;
@@ -65,29 +64,11 @@ internal sealed class RunRetention(IWorkflowInstances instances, RunDetails deta
             }
     }
 
-    /// <summary>Deletes the run last, so that an interrupted deletion is found again.</summary>
     private async Task DeleteAsync(WorkflowInstance run, CancellationToken cancellationToken)
     {
         if (settings.Archive is { } archive)
             await WriteAsync(Path.Combine(archive, $"{run.FinishedAt:yyyy-MM}"), run, cancellationToken);
-        var dispatched = Awaited(run, await instances.DescendantsAsync(run.Id, cancellationToken));
-        foreach (var owner in dispatched.Where(child => child.CorrelationId is not null).Append(run))
-            await changes.DeleteAsync(owner.Id, cancellationToken);
-        await instances.DeleteAsync([.. dispatched.Select(child => child.Id)], cancellationToken);
-        await instances.DeleteAsync([run.Id], cancellationToken);
-    }
-
-    /// <summary>A child that nobody waits for has its own age. Parents come before their children.</summary>
-    private static List<WorkflowInstance> Awaited(WorkflowInstance run, IEnumerable<WorkflowInstance> descendants)
-    {
-        var awaited = new Dictionary<string, WorkflowInstance>();
-        foreach (var child in descendants.Where(one => one.ParentActivityInstanceId is not null))
-        {
-            if (child.ParentInstanceId == run.Id || awaited.ContainsKey(child.ParentInstanceId!))
-                awaited[child.Id] = child;
-        }
-
-        return [.. awaited.Values];
+        await deletion.DeleteAsync(run, cancellationToken);
     }
 
     private async Task WriteAsync(string folder, WorkflowInstance run, CancellationToken cancellationToken)

@@ -1,4 +1,5 @@
 using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Elsa.Definitions;
 using Masterplan.Host.Elsa.Requests;
 using Masterplan.Runtime.Authoring;
@@ -72,9 +73,10 @@ internal static class InstanceChangeEndpoints
             ? (await definitions.FindAsync(id, Versions.Of(version, VersionOptions.Latest), cancellationToken))?.Id ?? ""
             : null;
 
-    private static async Task<IResult> DeleteAsync(string id, IWorkflowInstances instances, CancellationToken cancellationToken)
+    private static async Task<IResult> DeleteAsync(
+        string id, RunDeletion deletion, IWorkflowInstances instances, CancellationToken cancellationToken)
     {
-        if (await instances.DeleteAsync([id], cancellationToken) > 0)
+        if (await deletion.DeleteAsync([id], cancellationToken) > 0)
             return Results.NoContent();
         if (await instances.FindAsync(id, cancellationToken) is null)
             return Results.NotFound();
@@ -82,8 +84,8 @@ internal static class InstanceChangeEndpoints
     }
 
     private static async Task<IResult> DeleteManyAsync(
-        HttpRequest request, IWorkflowInstances instances, CancellationToken cancellationToken) =>
-        ElsaJson.Json(new { Deleted = await instances.DeleteAsync((await Body.ReadAsync<BulkRequest>(request)).Ids, cancellationToken) });
+        HttpRequest request, RunDeletion deletion, CancellationToken cancellationToken) =>
+        ElsaJson.Json(new { Deleted = await deletion.DeleteAsync((await Body.ReadAsync<BulkRequest>(request)).Ids, cancellationToken) });
 
     private sealed record CancelRequest(
         IReadOnlyList<string>? Ids, string? DefinitionId, string? DefinitionVersionId, string? VersionOptions);

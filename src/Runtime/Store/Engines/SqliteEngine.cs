@@ -15,8 +15,12 @@ internal sealed class SqliteEngine(string path, bool flushes = true) : StoreEngi
 
     // A check of larger files would delay the start. Damaged pages are then found when they are read.
     private const long LargestChecked = 256L * 1024 * 1024;
+
+    /// <summary>A log that a large transaction has grown is cut to this size. The usual one stays below it.</summary>
+    private const long LargestIdleLog = 64L * 1024 * 1024;
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
     private readonly IdleConnections _idle = new();
+    private readonly SqliteVacuum _vacuum = new(path);
 
     public override string Name => path;
 
@@ -82,7 +86,7 @@ internal sealed class SqliteEngine(string path, bool flushes = true) : StoreEngi
                 throw new SqliteException("database disk image is malformed", 11);
             Migrate(connection, schema);
             Execute(connection, $"PRAGMA journal_mode=WAL; {Synchronous}; PRAGMA temp_store=MEMORY; PRAGMA cache_size=-16000; "
-                + $"PRAGMA wal_autocheckpoint={WalPages};");
+                + $"PRAGMA wal_autocheckpoint={WalPages}; PRAGMA journal_size_limit={LargestIdleLog};");
             return connection;
         }
         catch (Exception e)
@@ -112,6 +116,8 @@ internal sealed class SqliteEngine(string path, bool flushes = true) : StoreEngi
     public override StoreException Translate(Exception error) => SqliteErrors.Translate(error, path);
 
     public override bool IsAway(Exception error) => false;
+
+    public override void FreeSpace(WriteSession session) => _vacuum.RunIfDue(session);
 
     public override void Exclude(WriteSession session, string key)
     {

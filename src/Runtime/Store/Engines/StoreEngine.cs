@@ -71,6 +71,11 @@ internal abstract class StoreEngine
         _ => false,
     };
 
+    /// <summary>Gives the space of deleted rows back to the disk, unless the database server does that itself.</summary>
+    public virtual void FreeSpace(WriteSession session)
+    {
+    }
+
     public abstract void Exclude(WriteSession session, string key);
 
     /// <summary>Locks the key for other hosts until the result is disposed of.</summary>

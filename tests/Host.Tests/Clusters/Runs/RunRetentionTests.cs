@@ -1,5 +1,7 @@
+using System.Net;
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Records;
+using Masterplan.Host.Access;
 using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Runtime.Definitions;
@@ -33,7 +35,7 @@ public sealed class RunRetentionTests
 
         var clock = new FakeTimeProvider(TimeProvider.System.GetUtcNow());
         using var archive = new TemporaryFolder();
-        using var retention = new RunRetention(instances, server.Services.GetRequiredService<RunDetails>(), changes, clock, new() { Days = 30, Most = 2, Archive = archive.Path }, server.Services.GetRequiredService<FrequentBackupRuns>(), NullLogger<RunRetention>.Instance);
+        using var retention = new RunRetention(instances, server.Services.GetRequiredService<RunDetails>(), new(instances, changes), clock, new() { Days = 30, Most = 2, Archive = archive.Path }, server.Services.GetRequiredService<FrequentBackupRuns>(), NullLogger<RunRetention>.Instance);
         await retention.DeleteOldAsync(Token);
         (await instances.ListAsync(new(), Token)).Items.Select(run => run.RootInstanceId).Distinct().ShouldBe(runs.Skip(1), ignoreOrder: true);
 
@@ -43,6 +45,23 @@ public sealed class RunRetentionTests
         var archived = Directory.GetFiles(archive.Path, "*.json", SearchOption.AllDirectories).Select(file => JsonNode.Parse(File.ReadAllText(file))!["run"]!["id"]!.ToString());
         archived.ShouldBe(runs, ignoreOrder: true);
         Directory.GetFiles(archive.Path, "*.json", SearchOption.AllDirectories).ShouldAllBe(file => File.ReadAllText(file).StartsWith("{\"format\":1,"));
+    }
+
+    [Fact]
+    public async Task Run_that_an_admin_deletes_takes_its_children_with_it()
+    {
+        await using var server = await TestServer.StartAsync();
+        var runtime = server.Services.GetRequiredService<IWorkflowRuntime>();
+        foreach (var definition in new[] { Child, Parent })
+            await server.Services.GetRequiredService<IWorkflowDefinitions>().ImportAsync(definition, Token);
+        var run = await runtime.StartAsync(new StartRequest("parent"), Token);
+        await runtime.WaitAsync(run, Token);
+
+        var admin = await server.TokenAsync(AccessRole.Admin);
+        using var answer = await server.SendAsync(HttpMethod.Delete, $"/elsa/api/workflow-instances/{run}", null, admin);
+
+        answer.StatusCode.ShouldBe(HttpStatusCode.NoContent);
+        (await server.Services.GetRequiredService<IWorkflowInstances>().ListAsync(new(), Token)).Items.ShouldBeEmpty();
     }
 
     [Fact]
