@@ -53,6 +53,29 @@ public sealed class WorkflowFolderTests
         folder.GetFiles().Select(file => file.Name).ShouldBe([$"{ids[0]}.json", "hello.json", "hello-2.json"], ignoreOrder: true);
     }
 
+    [Fact]
+    public async Task Workflow_or_file_on_one_side_is_named_and_pruned()
+    {
+        await using var stage = new Stage();
+        var folder = Directory.CreateDirectory(stage.Data + "-git");
+        Task WriteAsync(string id) => File.WriteAllTextAsync($"{folder}/{id}.json", Definition.Replace("../hello", id), Token);
+        await Task.WhenAll(WriteAsync("kept"), WriteAsync("old"));
+        (await stage.RunAsync("workflows", "apply", folder.FullName)).ShouldSucceed();
+        File.Delete($"{folder}/old.json");
+
+        var named = await stage.RunAsync("workflows", "apply", folder.FullName);
+        ChangeOf(named).ShouldBe("unchanged");
+        named.Errors.ShouldContain("The workflow 'old' has no file here");
+        (await stage.RunPlainAsync("workflows", "apply", folder.FullName, "--prune")).Output.ShouldContain("1 unchanged; 1 deleted.");
+
+        await WriteAsync("old");
+        await File.WriteAllTextAsync($"{folder}/old.results.yaml", "results: []", Token);
+        (await stage.RunAsync("workflows", "export", folder.FullName)).Errors.ShouldContain("old.json: The workflow 'old' is not published");
+        folder.GetFiles().Length.ShouldBe(3);
+        (await stage.RunAsync("workflows", "export", folder.FullName, "--prune")).Summary["change"].ShouldBe("deleted");
+        folder.GetFiles().ShouldHaveSingleItem().Name.ShouldBe("kept.json");
+    }
+
     private static string ChangeOf(Ended command) =>
         command.ShouldSucceed().Lines.ShouldHaveSingleItem()["change"];
 }

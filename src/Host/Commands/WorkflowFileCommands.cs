@@ -23,9 +23,15 @@ internal static class WorkflowFileCommands
     private static readonly Option<bool> Overwrite = CommonOptions.Of<bool>(
         "--overwrite", null, "Also replace newer edits from Studio. They stay in the history.");
 
+    private static readonly Option<bool> PruneFiles =
+        CommonOptions.Of<bool>("--prune", null, "Delete the files whose workflows are not published.");
+
+    private static readonly Option<bool> PruneWorkflows =
+        CommonOptions.Of<bool>("--prune", null, "Delete your published workflows that have no file, with their versions.");
+
     public static Command Export() => new Command("export", "Write your published workflows to a folder.")
     {
-        Folder, All, CommonOptions.Server,
+        Folder, All, PruneFiles, CommonOptions.Server,
     }.Asking(ExportAsync);
 
     public static Command Check() => new Command("check", "Find the faults in a folder of workflows.")
@@ -35,7 +41,7 @@ internal static class WorkflowFileCommands
 
     public static Command Apply() => new Command("apply", "Publish a folder of workflows: all, or none.")
     {
-        Folder, IsDry, Overwrite, CommonOptions.Server,
+        Folder, IsDry, Overwrite, PruneWorkflows, CommonOptions.Server,
     }.Changing(ApplyAsync);
 
     private static async Task ExportAsync(HostClient host, ParseResult parsed, CancellationToken token)
@@ -64,6 +70,18 @@ internal static class WorkflowFileCommands
         var texts = workflows.ToDictionary(one => one.Workflow, one => one.Json);
         foreach (var line in lines.Where(one => one.Change != WorkflowFileLine.Unchanged))
             Writing(() => File.WriteAllText(Path.Combine(folder.FullName, line.File), texts[line.Workflow]));
+        foreach (var (id, file) in existing.Where(one => texts.GetValueOrDefault(one.Key) is null))
+        {
+            if (!parsed.GetValue(PruneFiles))
+            {
+                Warn($"{file.Name}: The workflow '{id}' is not published. Apply the file, or delete it with --prune.");
+                continue;
+            }
+
+            Writing(() => WorkflowFolder.Delete(folder, file.Name));
+            lines.Add(new(id, file.Name, WorkflowFileLine.Deleted, []));
+        }
+
         Print(parsed, lines, "Wrote");
     }
 
@@ -79,8 +97,20 @@ internal static class WorkflowFileCommands
 
     private static async Task ApplyAsync(HostClient host, ParseResult parsed, CancellationToken token)
     {
-        var request = new ApplyFilesRequest(Read(parsed), parsed.GetValue(IsDry), parsed.GetValue(Overwrite));
+        var request = new ApplyFilesRequest(Read(parsed), parsed.GetValue(IsDry), parsed.GetValue(Overwrite))
+        {
+            Prune = parsed.GetValue(PruneWorkflows),
+            ListOthers = true,
+        };
         var lines = await SendAsync(host, request, token);
+
+        // Scripts take each line of the result for a file or a change.
+        foreach (var other in lines.FindAll(line => line.Change == WorkflowFileLine.WithoutFile))
+        {
+            Warn($"The workflow '{other.Workflow}' has no file here, and stays published. Export it, or delete it with --prune.");
+            lines.Remove(other);
+        }
+
         Print(parsed, lines, request.DryRun ? "Would publish" : "Published");
     }
 
@@ -109,7 +139,9 @@ internal static class WorkflowFileCommands
                 Output.PrintTable(["WORKFLOW", "FILE", "CHANGE"], rows);
             changed.ForEach(PrintStops);
             var unchanged = lines.Count - changed.Count;
-            Console.WriteLine($"{verb} {Plural.Of(changed.Count, "workflow")}; {unchanged} unchanged.");
+            var deleted = changed.Count(line => line.Change == WorkflowFileLine.Deleted);
+            var deletions = deleted > 0 ? $"; {deleted} deleted" : "";
+            Console.WriteLine($"{verb} {Plural.Of(changed.Count - deleted, "workflow")}; {unchanged} unchanged{deletions}.");
         });
 
     private static void PrintStops(WorkflowFileLine line)

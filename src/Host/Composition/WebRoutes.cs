@@ -28,7 +28,7 @@ internal static class WebRoutes
     {
         services.AddRouting().AddAccess(setup.IsServing ? IdentityProvider.FromEnvironment() : null);
         services.AddSingleton<DefinitionModel>().AddSingleton<Starter>().AddSingleton<FirstExecution>().AddSingleton<WorkflowAccess>();
-        services.AddSingleton<StableForm>().AddSingleton<SyncMarks>().AddSingleton<WorkflowSync>();
+        services.AddSingleton<StableForm>().AddSingleton<SyncMarks>().AddSingleton<WorkflowSync>().AddSingleton<CalledWorkflows>();
         services.AddSingleton<SavedWorkflows>().AddSingleton<IHostRecords, HostRecords>();
         services.AddSingleton<HttpRoutes>().AddSingleton<RunAnswers>().AddSingleton<WaitingRuns>().AddSingleton<WorkflowRequests>()
             .AddSingleton<ClusterRequests>().AddSingleton<RunEventStream>().AddSingleton<FollowedRuns>().AddSingleton<WorkflowNames>();

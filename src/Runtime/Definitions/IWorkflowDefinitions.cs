@@ -78,11 +78,11 @@ public interface IDefinitionRevision
         await PublishAsync(document);
     }
 
-    /// <summary>The faults by definition id, if the documents were published together.</summary>
-    Task<ILookup<string, DefinitionFault>> CheckAllAsync(IReadOnlyList<JsonObject> documents);
+    /// <summary>The faults by definition id, if the documents were published together, and the removed workflows deleted.</summary>
+    Task<ILookup<string, DefinitionFault>> CheckAllAsync(IReadOnlyList<JsonObject> documents, IReadOnlyList<string>? removed = null);
 
-    /// <summary>Publishes a new version of each document, all in one transaction.</summary>
-    Task PublishAllAsync(IReadOnlyList<JsonObject> documents);
+    /// <summary>Publishes a new version of each document and deletes the removed workflows, all in one transaction.</summary>
+    Task PublishAllAsync(IReadOnlyList<JsonObject> documents, IReadOnlyList<string>? removed = null);
 
     /// <summary>Adds the document to the history, unless a version has its content. The latest version stays the latest.</summary>
     Task StoreBesideAsync(JsonObject document);

@@ -11,8 +11,8 @@ internal sealed partial class WorkflowDefinitions
 {
     private const string RunOfVersion = "SELECT Id FROM Instances WHERE DefinitionId=@p0 AND DefinitionVersionId=@p1 AND Status=0 LIMIT 1";
 
-    private const string UserOfVersion = """
-        SELECT DefinitionId FROM Definitions d
+    private const string UsersOfVersion = """
+        SELECT DefinitionId, EXISTS (SELECT 1 FROM Instances WHERE DefinitionVersionId=d.Id AND Status=0) FROM Definitions d
         WHERE DefinitionId<>@p1 AND Json LIKE @p2
             AND (IsPublished OR IsLatest OR EXISTS (SELECT 1 FROM Instances WHERE DefinitionVersionId=d.Id AND Status=0)) AND Id<>@p0
         """;
@@ -88,12 +88,18 @@ internal sealed partial class WorkflowDefinitions
         return json.ToList().Aggregate(isUser, (changed, member) => Repoint(member.Value, used) || changed);
     }
 
-    private static void CheckUnused(WriteSession session, DefinitionRow row)
+    private static void CheckWithoutRun(WriteSession session, DefinitionRow row)
     {
         if (session.Scalar(RunOfVersion, row.DefinitionId, row.Id) is string run)
             throw new RunStateException(
                 run, $"Version {row.Version} "
                     + $"of '{row.DefinitionId}' was not deleted: run '{run}' still uses it. Cancel that run, or wait for its end.");
+    }
+
+    private static void CheckUnused(WriteSession session, DefinitionRow row)
+    {
+        CheckWithoutRun(session, row);
+
         // Considers only versions that can run: published, latest, or in use by a run.
         if (UserOf(session, row) is { } user)
             throw new DefinitionInUseException(row.DefinitionId, row.Version, user);
@@ -102,8 +108,12 @@ internal sealed partial class WorkflowDefinitions
     private Task<bool> IsInUseAsync(DefinitionRow row) =>
         store.WriteAsync(session => session.Scalar(RunOfVersion, row.DefinitionId, row.Id) is not null || UserOf(session, row) is not null);
 
-    private static string? UserOf(WriteSession session, DefinitionRow row) =>
-        (string?)session.Scalar(UserOfVersion, row.Id, row.DefinitionId, $"%\"workflowDefinitionVersionId\":\"{row.Id}\"%");
+    private static string? UserOf(WriteSession session, DefinitionRow row) => UsersOf(session, row).FirstOrDefault().Id;
+
+    private static List<(string Id, bool HasRun)> UsersOf(WriteSession session, DefinitionRow row) =>
+        session.Rows(UsersOfVersion, user => (user.GetString(0), user.GetBoolean(1)), row.Id, row.DefinitionId, $"%{PinOf(row)}%");
+
+    private static string PinOf(DefinitionRow row) => $"\"workflowDefinitionVersionId\":\"{row.Id}\"";
 
     private static int Delete(WriteSession session, DefinitionRow row)
     {

@@ -10,17 +10,21 @@ internal sealed partial class WorkflowDefinitions
 {
     private async Task<WorkflowDefinition> PublishAsync(
         List<DefinitionRow> versions, DefinitionRow row, CancellationToken cancellationToken) =>
-        (await PublishAsync([new Publication(versions, row)], cancellationToken))[0];
+        (await PublishAsync([new Publication(versions, row)], unwanted: [], cancellationToken))[0];
 
     private async Task<List<WorkflowDefinition>> PublishAsync(
-        List<Publication> publications, CancellationToken cancellationToken)
+        List<Publication> publications, List<DefinitionRow> unwanted, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        await PrepareAsync(publications, cancellationToken);
+        await PrepareAsync(publications, unwanted, cancellationToken);
         if (publications.Find(one => one.Faults.Count > 0) is { } refused)
             throw new DefinitionException(refused.Row.DefinitionId, refused.Faults);
 
-        await store.WriteAsync(session => publications.Sum(one => one.Write(session) + one.WriteDraft(session)));
+        await store.WriteAsync(session =>
+        {
+            unwanted.ForEach(row => CheckWithoutRun(session, row));
+            return unwanted.Sum(row => Delete(session, row)) + publications.Sum(one => one.Write(session) + one.WriteDraft(session));
+        });
         publications.ForEach(one => graphs.Forget(one.Row.Id));
         var dues = publications.SelectMany(one => one.Triggers).Select(trigger => trigger.DueAt);
         foreach (var due in dues.OfType<DateTimeOffset>())
@@ -53,7 +57,7 @@ internal sealed partial class WorkflowDefinitions
     }
 
     /// <summary>Pins embedded workflows, and finds the triggers and faults. Stores nothing.</summary>
-    private async Task PrepareAsync(List<Publication> publications, CancellationToken cancellationToken)
+    private async Task PrepareAsync(List<Publication> publications, List<DefinitionRow> unwanted, CancellationToken cancellationToken)
     {
         var staged = reader.With(publications.Select(one => one.Document));
         foreach (var publication in publications)
@@ -72,7 +76,7 @@ internal sealed partial class WorkflowDefinitions
 
         if (publications.TrueForAll(one => one.Triggers.Count == 0))
             return;
-        var replaced = publications.ConvertAll(one => one.Row.DefinitionId);
+        var replaced = publications.Select(one => one.Row).Concat(unwanted).Select(row => row.DefinitionId).ToList();
         var paths = await store.WriteAsync(session => new HttpPaths(session, replaced));
         foreach (var publication in publications)
             publication.Faults.AddRange(Located(paths.Take(publication.Row, publication.Triggers), publication.Document));

@@ -1,5 +1,6 @@
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Store;
 
 namespace Masterplan.Runtime.Runs;
 
@@ -37,6 +38,32 @@ internal sealed partial class WorkflowDefinitions
             await PutAsync([], DefinitionDocuments.With(await NewAsync(versions, document), versions.Count == 0, isPublished: false));
     }
 
+    /// <summary>Workflows that go together may embed each other, and a new version may have dropped the step.</summary>
+    private async Task<List<(string DefinitionId, DefinitionFault Fault)>> ObstaclesAsync(
+        List<DefinitionRow> unwanted, List<Publication> publications)
+    {
+        if (unwanted.Count == 0)
+            return [];
+
+        var staged = publications.ConvertAll(one => one.Row);
+        var leaving = unwanted.Concat(staged).Select(row => row.DefinitionId).ToHashSet();
+        return await store.WriteAsync(session => unwanted
+            .SelectMany(row => ObstaclesOf(session, row), (row, reason) => (row.DefinitionId, new DefinitionFault("$", reason)))
+            .Distinct()
+            .ToList());
+
+        IEnumerable<string> ObstaclesOf(WriteSession session, DefinitionRow row)
+        {
+            if (session.Scalar(RunOfVersion, row.DefinitionId, row.Id) is string run)
+                yield return $"Run '{run}' still uses it. Cancel that run, or wait for its end.";
+
+            var users = UsersOf(session, row).Where(user => user.HasRun || !leaving.Contains(user.Id)).Select(user => user.Id);
+            var files = staged.Where(one => one.Json.Contains(PinOf(row), StringComparison.Ordinal)).Select(one => one.DefinitionId);
+            foreach (var user in users.Concat(files))
+                yield return $"'{user}' uses it as an activity.";
+        }
+    }
+
     private static bool Has(DefinitionRow row, JsonObject document) =>
         References.Parse(row.Json) is { } stored && DefinitionDocuments.HasSameContent(stored, document);
 
@@ -45,18 +72,20 @@ internal sealed partial class WorkflowDefinitions
         public Task PublishAsync(JsonObject document) => definitions.PublishAsNewestAsync(document, cancellationToken);
 
         public async Task<ILookup<string, DefinitionFault>> CheckAllAsync(
-            IReadOnlyList<JsonObject> documents)
+            IReadOnlyList<JsonObject> documents, IReadOnlyList<string>? removed = null)
         {
             var publications = await definitions.StageAsync(documents, cancellationToken);
-            await definitions.PrepareAsync(publications, cancellationToken);
-            return publications.SelectMany(one => one.Faults, (one, fault) => (one.Row.DefinitionId, fault))
-                .ToLookup(one => one.DefinitionId, one => one.fault);
+            var unwanted = await VersionsAsync(removed);
+            await definitions.PrepareAsync(publications, unwanted, cancellationToken);
+            var faults = publications.SelectMany(one => one.Faults, (one, fault) => (one.Row.DefinitionId, Fault: fault));
+            var obstacles = await definitions.ObstaclesAsync(unwanted, publications);
+            return faults.Concat(obstacles).ToLookup(one => one.DefinitionId, one => one.Fault);
         }
 
-        public async Task PublishAllAsync(IReadOnlyList<JsonObject> documents)
+        public async Task PublishAllAsync(IReadOnlyList<JsonObject> documents, IReadOnlyList<string>? removed = null)
         {
             var publications = await definitions.StageAsync(documents, cancellationToken);
-            await definitions.PublishAsync(publications, cancellationToken);
+            await definitions.PublishAsync(publications, await VersionsAsync(removed), cancellationToken);
         }
 
         public async Task PublishWithDraftAsync(JsonObject document, JsonObject draft)
@@ -64,9 +93,17 @@ internal sealed partial class WorkflowDefinitions
             var versions = await definitions.RowsAsync(IdOf(document), cancellationToken);
             var published = await definitions.NewAsync(versions, document);
             var publication = new Publication(versions, published) { NextDraft = await definitions.NewAsync([published], draft) };
-            await definitions.PublishAsync([publication], cancellationToken);
+            await definitions.PublishAsync([publication], unwanted: [], cancellationToken);
         }
 
         public Task StoreBesideAsync(JsonObject document) => definitions.StoreBesideAsync(document, cancellationToken);
+
+        private async Task<List<DefinitionRow>> VersionsAsync(IReadOnlyList<string>? ids)
+        {
+            var versions = new List<DefinitionRow>();
+            foreach (var id in ids ?? [])
+                versions.AddRange(await definitions.RowsAsync(id, cancellationToken));
+            return versions;
+        }
     }
 }

@@ -9,40 +9,49 @@ using Masterplan.Runtime.Runs;
 namespace Masterplan.Host.Elsa.Definitions;
 
 /// <summary>Keeps a request from deleting or retracting a workflow that others still start.</summary>
-internal static class CalledWorkflows
+internal sealed class CalledWorkflows(IServiceProvider services)
 {
-    /// <summary>Workflows that go together may call each other.</summary>
     public static async Task GuardAsync(HttpRequest request, Func<WorkflowDefinition, bool> isRemoved)
     {
         if (request.Query["force"] == "true")
             return;
 
-        var (services, token) = (request.HttpContext.RequestServices, request.HttpContext.RequestAborted);
+        var called = request.HttpContext.RequestServices.GetRequiredService<CalledWorkflows>();
+        var refusals = await called.RefusalsAsync(isRemoved, replacements: [], request.HttpContext.RequestAborted);
+        if (refusals.Count > 0)
+            throw new WorkflowIsCalledException(string.Join(' ', refusals));
+    }
+
+    /// <summary>Workflows that go together may call each other. The replacements are published at the same time.</summary>
+    public async Task<List<string>> RefusalsAsync(
+        Func<WorkflowDefinition, bool> isRemoved, IReadOnlyList<JsonObject> replacements, CancellationToken token)
+    {
         var definitions = services.GetRequiredService<IWorkflowDefinitions>();
         var published = (await definitions.ListAsync(VersionOptions.Published, token)).ToLookup(isRemoved);
         if (!published.Contains(true))
-            return;
+            return [];
 
-        var callers = published[false].Select(one => (Name: $"'{NameOf(one)}'", Version: one)).ToList();
+        var staying = published[false].ExceptBy(replacements.Select(IdOf), one => one.DefinitionId).ToList();
+        var callers = staying.Select(one => one.Document).Concat(replacements)
+            .Select(document => (Name: $"'{document["name"] ?? IdOf(document)}'", Document: document))
+            .ToList();
         var unfinished = new InstanceFilter { Status = WorkflowStatus.Running, Take = int.MaxValue };
         var runs = await services.GetRequiredService<IWorkflowInstances>().ListAsync(unfinished, token);
-        var known = callers.ConvertAll(caller => caller.Version.Id);
+        var known = staying.ConvertAll(one => one.Id);
         foreach (var run in runs.Items.ExceptBy(known, run => run.DefinitionVersionId))
         {
             if (await definitions.FindByVersionIdAsync(run.DefinitionVersionId, token) is { } version)
-                callers.Add(($"run '{run.Id}' of '{NameOf(version)}'", version));
+                callers.Add(($"run '{run.Id}' of '{NameOf(version)}'", version.Document));
         }
 
-        var hooks = await HooksAsync(services, token);
+        var hooks = await HooksAsync(token);
         var release = services.GetRequiredService<Release>();
-        var refusals = published[true].Select(Describe).OfType<string>().ToList();
-        if (refusals.Count > 0)
-            throw new WorkflowIsCalledException(string.Join(' ', refusals));
+        return [.. published[true].Select(Describe).OfType<string>()];
 
         string? Describe(WorkflowDefinition removed)
         {
             var names = callers
-                .Where(caller => WorkflowCalls.Starts(caller.Version.Document, removed.DefinitionId))
+                .Where(caller => WorkflowCalls.Starts(caller.Document, removed.DefinitionId))
                 .Select(caller => caller.Name)
                 .Union(hooks[removed.DefinitionId].Concat(hooks[NameOf(removed)]))
                 .ToList();
@@ -55,8 +64,7 @@ internal static class CalledWorkflows
     }
 
     /// <summary>By the id or name of their workflows. A hook that has left its spec may still be owed.</summary>
-    private static async Task<ILookup<string, string>> HooksAsync(
-        IServiceProvider services, CancellationToken token)
+    private async Task<ILookup<string, string>> HooksAsync(CancellationToken token)
     {
         var plans = await services.GetRequiredService<SpecTriggers>().PlansAsync(token);
         var claims = await services.GetRequiredService<HookBook>().ListAsync(token);
@@ -70,6 +78,8 @@ internal static class CalledWorkflows
             select (Workflow: hook.WorkflowOf(phase), Caller: $"hook '{hook.Name}' of cluster '{list.Cluster}'");
         return uses.ToLookup(use => use.Workflow, use => use.Caller, StringComparer.OrdinalIgnoreCase);
     }
+
+    private static string IdOf(JsonObject document) => $"{document["definitionId"]}";
 
     private static string NameOf(WorkflowDefinition workflow) => workflow.Name ?? workflow.DefinitionId;
 }

@@ -1,3 +1,4 @@
+using Masterplan.Host.Elsa.Definitions.Files;
 using Masterplan.Host.Elsa.Requests;
 using Masterplan.Runtime.Definitions;
 
@@ -44,7 +45,11 @@ internal static class DefinitionDeletionEndpoints
         await CalledWorkflows.GuardAsync(request, one => ids.Contains(one.DefinitionId));
         var deleted = 0;
         foreach (var id in ids)
+        {
             deleted += await definitions.DeleteAsync(id) ? 1 : 0;
+            await request.HttpContext.RequestServices.GetRequiredService<WorkflowSync>().ForgetAsync(id);
+        }
+
         return deleted;
     }
 

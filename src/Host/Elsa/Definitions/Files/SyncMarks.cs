@@ -29,6 +29,9 @@ internal sealed class SyncMarks(ISharedStore store)
     public Task SetAsync(SyncMark mark, IReadOnlyList<(string Id, string Text)> texts) => store.WriteAsync(
         session => texts.Sum(one => session.Execute(Put, NameOf(mark, one.Id), HashOf(one.Text))));
 
+    public Task ForgetAsync(string id) => store.WriteAsync(
+        session => Enum.GetValues<SyncMark>().Sum(mark => session.Execute("DELETE FROM Documents WHERE Name=@p0", NameOf(mark, id))));
+
     private static string NameOf(SyncMark mark, string id) => $"workflow-files/{mark}/{id}";
 
     private static string HashOf(string text) =>

@@ -70,6 +70,16 @@ internal static class WorkflowFolder
         return known;
     }
 
+    /// <summary>Deletes a workflow's file, and the canned results beside it.</summary>
+    public static void Delete(DirectoryInfo folder, string name)
+    {
+        var path = Path.Combine(folder.FullName, name);
+        var results = FilesIn(folder, "*.results.*").Where(HasResults);
+        foreach (var file in results.Where(one => WorkflowBeside(one).Equals(path, StringComparison.OrdinalIgnoreCase)))
+            File.Delete(file);
+        File.Delete(path);
+    }
+
     private static string WorkflowBeside(string results) => Path.ChangeExtension(Path.ChangeExtension(results, null), "json");
 
     /// <summary>The id of a workflow may end with ".results" too.</summary>

@@ -10,7 +10,7 @@ namespace Masterplan.Host.Elsa.Definitions.Files;
 /// <summary>Exports published workflows as files, and publishes files.</summary>
 internal sealed class WorkflowSync(
     IWorkflowDefinitions definitions, DefinitionModel models, StableForm form, SyncMarks marks,
-    Release release, IActivityRegistry registry, ISharedStore store)
+    Release release, IActivityRegistry registry, ISharedStore store, CalledWorkflows called)
 {
     /// <summary>Only the export of an admin lets later files replace an edit from Studio.</summary>
     public async Task<IReadOnlyList<ExportedWorkflow>> ExportAsync(bool isAdmin, CancellationToken token)
@@ -36,6 +36,7 @@ internal sealed class WorkflowSync(
         var faults = new List<ConfigurationFault>();
         var files = Parse(request.Files, faults);
         var changes = new List<FileChange>();
+        var others = new List<WorkflowDefinition>();
         await definitions.ReviseAsync(ReviseAsync, token);
 
         var stored = await definitions.ListAsync(VersionOptions.Published, token);
@@ -45,26 +46,40 @@ internal sealed class WorkflowSync(
             .. stored.Select(one => one.Document),
             .. release.Workflows.Select(shipped => shipped.Document),
         ]);
-        return changes.ConvertAll(change => LineOf(change, calls));
+        return [.. changes.Select(change => LineOf(change, calls)), .. others.Select(other => LineOf(other, request.Prune))];
 
         async Task ReviseAsync(IDefinitionRevision revision)
         {
-            var refusals = await revision.CheckAllAsync(files.ConvertAll(file => file.Document));
+            // A file that cannot be read may belong to any workflow.
+            if (faults.Count == 0 && (request.Prune || request.ListOthers))
+                others = await WithoutFileAsync(files, token);
+            var removed = request.Prune ? others : [];
+            var ids = removed.ConvertAll(other => other.DefinitionId);
+
+            var refusals = await revision.CheckAllAsync(files.ConvertAll(file => file.Document), ids);
             faults.AddRange(files.SelectMany(file => refusals[file.Id].Select(file.Locate)));
             changes = await CompareAsync(files.FindAll(file => !refusals.Contains(file.Id)), token);
             var changed = changes.FindAll(change => change.IsDue);
             if (!request.Overwrite)
                 faults.AddRange(await ConflictsAsync(changed));
+            faults.AddRange(ids.SelectMany(id => refusals[id], (id, fault) => Kept(id, fault.Message)));
+            faults.AddRange(await RemovalConflictsAsync(removed, files, request.Overwrite, token));
             if (faults.Count > 0)
                 throw new ConfigurationException(subject, faults);
             if (request.DryRun)
                 return;
 
-            await revision.PublishAllAsync(changed.ConvertAll(change => change.File.Document));
+            await revision.PublishAllAsync(changed.ConvertAll(change => change.File.Document), ids);
+            await Task.WhenAll(ids.Select(ForgetAsync));
             await marks.SetAsync(SyncMark.Applied, files.ConvertAll(one => (one.Id, form.Of(one.Document))));
             await Task.WhenAll(files.Select(file => CannedResults.StoreAsync(store, file.Id, file.Canned.Usual)));
         }
     }
+
+    /// <summary>A later workflow with the id of a deleted one must not inherit its canned results.</summary>
+    public Task ForgetAsync(string id) => Task.WhenAll(marks.ForgetAsync(id), CannedResults.StoreAsync(store, id, []));
+
+    private static ConfigurationFault Kept(string id, string reason) => new("--prune", $"'{id}' cannot be deleted. {reason}");
 
     /// <summary>Refuses two files with one id, because a forgotten copy would replace the edit.</summary>
     private static List<ParsedFile> Parse(IReadOnlyList<WorkflowFile> files, List<ConfigurationFault> faults)
@@ -79,6 +94,37 @@ internal sealed class WorkflowSync(
         }
 
         return [.. parsed.Values];
+    }
+
+    /// <summary>A shipped workflow needs no file, and cannot be deleted.</summary>
+    private async Task<List<WorkflowDefinition>> WithoutFileAsync(List<ParsedFile> files, CancellationToken token)
+    {
+        var published = await definitions.ListAsync(VersionOptions.Published, token);
+        var known = files.Select(file => file.Id).Concat(release.Workflows.Select(shipped => shipped.Id));
+        return [.. published.ExceptBy(known, one => one.DefinitionId)];
+    }
+
+    /// <summary>A deletion takes the history with it, so only a workflow that has been in a file goes without a further flag.</summary>
+    private async Task<List<ConfigurationFault>> RemovalConflictsAsync(
+        List<WorkflowDefinition> removed, List<ParsedFile> files, bool overwrites, CancellationToken token)
+    {
+        if (removed.Count == 0)
+            return [];
+
+        var ids = removed.Select(one => one.DefinitionId).ToHashSet();
+        var calls = await called.RefusalsAsync(one => ids.Contains(one.DefinitionId), files.ConvertAll(file => file.Document), token);
+        var faults = calls.ConvertAll(call => new ConfigurationFault("--prune", $"{call} Change the callers first."));
+        foreach (var workflow in overwrites ? [] : removed)
+        {
+            var (id, text) = (workflow.DefinitionId, form.Of(workflow.Document));
+            var latest = await definitions.FindAsync(id, VersionOptions.Latest, token) ?? workflow;
+            if (!latest.IsPublished && !models.DifferOnlyInLayout(workflow.Document, latest.Document))
+                faults.Add(Kept(id, $"Studio has a newer draft, version {latest.Version}. To delete it too, add --overwrite."));
+            else if (!await marks.HasAsync(SyncMark.Applied, id, text) && !await marks.HasAsync(SyncMark.Exported, id, text))
+                faults.Add(Kept(id, $"Version {workflow.Version} has never been in a file. Export it first, or add --overwrite."));
+        }
+
+        return faults;
     }
 
     private async Task<List<FileChange>> CompareAsync(List<ParsedFile> files, CancellationToken token)
@@ -159,6 +205,9 @@ internal sealed class WorkflowSync(
         return new(file.Id, file.Name, change.Change, warnings) { Stops = models.Stops(file.Document) };
     }
 
+    private static WorkflowFileLine LineOf(WorkflowDefinition other, bool prunes) =>
+        new(other.DefinitionId, File: "", prunes ? WorkflowFileLine.Deleted : WorkflowFileLine.WithoutFile, []);
+
     private string? ShippedText(string id) =>
         release.Find(id) is { } shipped ? form.Of(shipped.Document) : null;
 
@@ -175,7 +224,9 @@ internal sealed class WorkflowSync(
 internal sealed record ApplyFilesRequest(
     IReadOnlyList<WorkflowFile> Files,
     [property: Description("Only check and compare.")] bool DryRun = false,
-    [property: Description("Also replace newer edits from Studio.")] bool Overwrite = false);
+    [property: Description("Also replace newer edits from Studio.")] bool Overwrite = false,
+    [property: Description("Delete your published workflows that have no file.")] bool Prune = false,
+    [property: Description("Also list your published workflows that have no file.")] bool ListOthers = false);
 
 internal sealed record ExportedWorkflow(
     string Workflow,
@@ -187,10 +238,12 @@ internal sealed record ExportedWorkflow(
 internal sealed record WorkflowFileLine(
     string Workflow,
     string File,
-    [property: Description("'new', 'changed' or 'unchanged'.")] string Change,
+    [property: Description("'new', 'changed' or 'unchanged'; on request also 'deleted' or 'no file'.")] string Change,
     IReadOnlyList<string> Warnings)
 {
     public const string Unchanged = "unchanged";
+    public const string Deleted = "deleted";
+    public const string WithoutFile = "no file";
 
     [Description("The outcomes that will stop a run.")]
     public IReadOnlyList<string> Stops { get; init; } = [];
