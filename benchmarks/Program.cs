@@ -11,7 +11,7 @@ using Masterplan.Bench.Serving;
 var root = new RootCommand("Measures Masterplan on this machine.")
 {
     BootstrapBench.Create(), UpgradeBench.Create(), RuntimeBench.Create(), PkiBench.Create(),
-    CheckpointsBench.Create(), ForEachBench.Create(),
+    CheckpointsBench.Create(), ForEachBench.Create(), CheckBench.Create(),
     HttpBench.Create(), ListsBench.Create(), EditorBench.Create(), HostsBench.Create(),
     IdleBench.Create(), DrillBench.Create(), UndeleteBench.Create(), KubeadmBench.Create(),
     SimulateBench.Create(), ApplicationsBench.Create(), CommandsBench.Create(), ProbeBench.Create(),

@@ -77,6 +77,13 @@ internal sealed class MeasuredProgram : IAsyncDisposable
         return TimeAsync("workflows", "apply", workflows);
     }
 
+    public async Task<Measurement> CheckAsync(string definition)
+    {
+        var workflows = Directory.CreateDirectory(Path.Combine(folder, "checked")).FullName;
+        await File.WriteAllTextAsync(Path.Combine(workflows, "workflow.json"), definition);
+        return (await WatchAsync(["workflows", "check", workflows, "--data", Data, "--json"])).Measured;
+    }
+
     public async Task<Measurement> RunWorkflowAsync(string id) =>
         (await WatchAsync(["run", id, Cluster, "--data", Data, "--json"])).Measured;
 
