@@ -31,8 +31,7 @@ internal sealed record BadOutcome(string Port, string Reason)
         if (context.Activity is IMayFail step)
             context.Set(step.Error, Reason, nameof(step.Error));
         context.JournalData[StepVerdict.JournalKey] = Port;
-        var isOnlyRead = !handling.Connects(Port) && !handling.IsTested && !IsAccepted;
-        if (Warns || isOnlyRead)
+        if (Warns)
             context.AddExecutionLogEntry("Warning", Reason);
         return context.CompleteActivityWithOutcomesAsync(outcomes);
     }

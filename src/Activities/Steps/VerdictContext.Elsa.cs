@@ -8,17 +8,22 @@ namespace Masterplan.Activities.Steps;
 internal static class VerdictContext
 {
     public static VerdictHandling GetVerdictHandling(this ActivityExecutionContext context) =>
-        new(context.GetDrawnStep().Node, ((IGivesVerdict)context.Activity).Verdict);
+        new(context.GetDrawnStep(), ((IGivesVerdict)context.Activity).Verdict);
 
     public static DrawnStep GetDrawnStep(this ActivityExecutionContext context)
     {
         var workflow = context.GetAncestors().Select(parent => parent.Activity).OfType<Workflow>().First();
         var definition = JsonNode.Parse(context.GetRequiredService<IWorkflowSerializer>().Serialize(workflow))!;
-        return new DrawnStep(definition["root"]!.AsObject()).Find(context.Activity.Id)!;
+        return new WorkflowDrawing(definition.AsObject()).Steps.First(step => step.Id == context.Activity.Id);
     }
 
     /// <summary>On Elsa, the workflow's incident strategy alone decides what follows a fault.</summary>
     public static void MakeFaultFinal(this ActivityExecutionContext _)
+    {
+    }
+
+    /// <summary>On Elsa, another branch can cancel any step.</summary>
+    public static void MarkAsStop(this ActivityExecutionContext _)
     {
     }
 }

@@ -54,8 +54,8 @@ public sealed record RuntimeOptions
     /// <summary>Applies when a version is published. Versions that are published already stay usable.</summary>
     public StepCheck? PublishingCheck { get; init; }
 
-    /// <summary>The same for faults that only the JSON shows. It gets the document, and a step's id and type.</summary>
-    public Func<JsonObject, string, ActivityDescriptor, IEnumerable<string>>? DocumentCheck { get; init; }
+    /// <summary>The same for faults that only the JSON shows.</summary>
+    public DocumentCheck? DocumentCheck { get; init; }
 
     /// <summary>The input whose text becomes the name of a dispatched run.</summary>
     public string? NamingInput { get; init; }
@@ -84,6 +84,10 @@ public sealed record RuntimeOptions
 /// <summary>More input for an awaited child. It gets the names of the inputs that the child declares and that the step gives.</summary>
 public delegate IReadOnlyDictionary<string, string> InheritedInput(
     ActivityExecutionContext parent, IEnumerable<string> declared, IEnumerable<string> given);
+
+/// <summary>Returns the faults of a document's steps. It gets the type of each step, by the step's id.</summary>
+public delegate IEnumerable<(JsonObject Step, string Reason)> DocumentCheck(
+    JsonObject document, IReadOnlyDictionary<string, ActivityDescriptor> kinds);
 
 /// <summary>Returns why a step cannot work, or null. It gets the step's display name, and the names of the workflow's inputs.</summary>
 public delegate string? StepCheck(Activity step, string name, IEnumerable<string> inputs);

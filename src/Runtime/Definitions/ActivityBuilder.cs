@@ -7,6 +7,7 @@ namespace Masterplan.Runtime.Definitions;
 internal sealed class ActivityBuilder(DefinitionReader reader, DefinitionScope scope)
 {
     private ActivityNode? _parent;
+    private WorkflowDrawing? _drawing;
 
     public DefinitionScope Scope { get; } = scope;
 
@@ -35,8 +36,8 @@ internal sealed class ActivityBuilder(DefinitionReader reader, DefinitionScope s
         ReadMembers(activity, descriptor, json, path);
         NoteIgnoredInputs(activity, descriptor, json, path);
         AddOwnSteps(_parent, path);
-        if (activity is IGivesVerdict judging)
-            _parent.Handling = new(json, judging.Verdict);
+        if (activity is IGivesVerdict judging && Drawn(json) is { } drawn)
+            _parent.Handling = new(drawn, judging.Verdict);
         if (activity is WorkflowDefinitionActivity user && used is { } found)
         {
             (user.Type, user.Version) = (descriptor.TypeName, descriptor.Version);
@@ -75,6 +76,8 @@ internal sealed class ActivityBuilder(DefinitionReader reader, DefinitionScope s
             AddOwnStep(owner, step, path);
         }
     }
+
+    private DrawnStep? Drawn(JsonObject step) => (_drawing ??= new(step.Root.AsObject())).Find(step);
 
     private bool IsRequired(InputDescriptor input) => input.IsRequired && !_parent!.IsSupplied(input.Name);
 

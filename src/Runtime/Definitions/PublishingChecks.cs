@@ -1,5 +1,6 @@
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Runtime.Definitions;
 
@@ -8,12 +9,14 @@ internal static class PublishingChecks
 {
     public static List<DefinitionFault> Faults(JsonObject document, WorkflowGraph graph, RuntimeOptions options)
     {
-        var faults = AmbiguousDurations.In(document["root"]).ToList();
-        faults.AddRange(new UnknownVariables(document).Faults);
+        var drawing = new WorkflowDrawing(document);
+        var faults = AmbiguousDurations.In(drawing).ToList();
+        faults.AddRange(new UnknownVariables(drawing).Faults);
+
+        var kinds = graph.OwnNodes.DistinctBy(node => node.Activity.Id).ToDictionary(node => node.Activity.Id, node => node.Descriptor);
         faults.AddRange(
-            from node in graph.OwnNodes
-            from reason in options.DocumentCheck?.Invoke(document, node.Activity.Id, node.Descriptor) ?? []
-            select new DefinitionFault(ActivityPath.Of(document, node.Activity.Id), reason));
+            from fault in options.DocumentCheck?.Invoke(document, kinds) ?? []
+            select new DefinitionFault(ActivityPath.Of(fault.Step), fault.Reason));
         faults.AddRange(
             from step in graph.OwnNodes.Select(node => node.Activity).OfType<IChecksPublishing>()
             from fault in step.FindFaults()

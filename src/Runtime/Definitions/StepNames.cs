@@ -6,11 +6,8 @@ namespace Masterplan.Runtime.Definitions;
 public static class StepNames
 {
     /// <summary>The display text, else the name, else the palette's name if a registry is given, else the id.</summary>
-    public static string Of(JsonObject step, IActivityRegistry? registry = null)
-    {
-        var drawn = new DrawnStep(step);
-        return drawn.GivenName ?? registry?.Find(drawn.Type)?.DisplayName ?? drawn.Id;
-    }
+    public static string Of(JsonObject step, IActivityRegistry? registry = null) =>
+        DrawnStep.GivenNameOf(step) ?? registry?.Find($"{step["type"]}")?.DisplayName ?? $"{step["id"]}";
 
     /// <summary>Adds to each fault the innermost step at its path.</summary>
     internal static List<DefinitionFault> Locate(IEnumerable<DefinitionFault> faults, JsonObject document, IActivityRegistry registry) =>
@@ -18,10 +15,7 @@ public static class StepNames
 
     private static FaultyStep? FindStep(string path, JsonObject document, IActivityRegistry registry)
     {
-        if (document["root"] is not JsonObject root)
-            return null;
-
-        var way = new DrawnStep(root).Tree.Where(step => IsBelow(step.Node.GetPath())).ToList();
+        var way = new WorkflowDrawing(document).Steps.Where(step => IsBelow(step.Node.GetPath())).ToList();
         if (way.FindLast(step => !IsCanvas(step)) is not { } found)
             return null;
 

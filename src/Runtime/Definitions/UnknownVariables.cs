@@ -1,3 +1,4 @@
+using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Definitions.Expressions;
 using Masterplan.Runtime.Json;
 
@@ -15,13 +16,13 @@ internal sealed class UnknownVariables
     private readonly HashSet<string?> _created;
     private readonly List<string> _inputs;
 
-    public UnknownVariables(JsonObject document)
+    public UnknownVariables(WorkflowDrawing drawing)
     {
-        var uses = ExpressionsIn(document["root"])
+        var uses = drawing.Expressions
             .SelectMany(expression => UsesIn(expression).Distinct(), (expression, use) => (expression, use))
             .ToList();
         _created = [.. uses.Where(one => one.use.Access == VariableAccess.Write).Select(one => one.use.Name)];
-        _inputs = [.. NamesIn(document["inputs"]), RuntimeJson.RequestInput];
+        _inputs = [.. NamesIn(drawing.Document["inputs"]), RuntimeJson.RequestInput];
         foreach (var (expression, use) in uses.Where(one => one.use.Name is not null))
             Check(expression, use.Name!, use.Access);
     }
@@ -30,20 +31,11 @@ internal sealed class UnknownVariables
 
     public List<string> Warnings { get; } = [];
 
-    private static IEnumerable<JsonObject> ExpressionsIn(JsonNode? node) => node switch
+    private static IEnumerable<VariableUse> UsesIn(DrawnExpression expression)
     {
-        JsonObject json when json["id"] is null && json["type"] is JsonValue && json["value"] is not null => [json],
-        JsonObject json => json.Where(one => one.Key is not ("metadata" or "variables")).SelectMany(one => ExpressionsIn(one.Value)),
-        JsonArray items => items.SelectMany(ExpressionsIn),
-        _ => [],
-    };
-
-    private static IEnumerable<VariableUse> UsesIn(JsonObject expression)
-    {
-        var (syntax, value) = ($"{expression["type"]}", expression["value"]);
+        var (syntax, value) = (expression.Type, expression.Node["value"]);
         var text = References.Text(value) ?? Values.JsonOf(value);
-        var isScriptStep = expression.Parent?.Parent is JsonObject step
-            && References.Text(step["type"]) == "Elsa.RunJavaScript";
+        var isScriptStep = expression.Step.Type == "Elsa.RunJavaScript";
         if (syntax == "JavaScript" || (syntax == "Literal" && isScriptStep))
             return ScriptSyntax.VariablesOf(text);
 
@@ -56,20 +48,13 @@ internal sealed class UnknownVariables
         return names.Select(name => new VariableUse(name, VariableAccess.Read));
     }
 
-    private static IEnumerable<JsonObject> Around(JsonNode node)
-    {
-        for (var parent = node.Parent; parent is not null; parent = parent.Parent)
-        {
-            if (parent is JsonObject json)
-                yield return json;
-        }
-    }
-
     private static IEnumerable<string> NamesIn(JsonNode? list) =>
         (list as JsonArray ?? []).OfType<JsonObject>().Select(one => $"{one["name"]}");
 
-    private static IEnumerable<string> DeclaredBy(JsonObject step) =>
-        NamesIn(step["variables"]).Concat(ExpressionsIn(step["defaultItemInputKey"]).Select(key => $"{key["value"]}"));
+    private static IEnumerable<string> DeclaredBy(DrawnStep step) => step.Expressions
+        .Where(expression => expression.Input == "defaultItemInputKey")
+        .Select(key => $"{key.Node["value"]}")
+        .Concat(NamesIn(step.Node["variables"]));
 
     /// <summary>The names differ in case, in one letter, or in the order of two letters.</summary>
     private static bool Resemble(string used, string declared)
@@ -88,9 +73,11 @@ internal sealed class UnknownVariables
         return declared.Length > 2 && (areSwapped || Math.Max(one.Length, other.Length) <= 1);
     }
 
-    private void Check(JsonObject expression, string name, VariableAccess access)
+    private void Check(DrawnExpression expression, string name, VariableAccess access)
     {
-        var declared = Around(expression).SelectMany(DeclaredBy).ToList();
+        var step = expression.Step;
+        var declared = step.Containers.Prepend(step).SelectMany(DeclaredBy).ToList();
+        declared.AddRange(NamesIn(step.Drawing.Document["variables"]));
         var known = declared.Concat(Implicit).Concat(_created.OfType<string>());
         if (access == VariableAccess.Function)
             known = known.Concat(_inputs).Select(JavaScriptGlobals.Pascal);
@@ -100,12 +87,10 @@ internal sealed class UnknownVariables
         if (isRight)
             return;
 
-        var step = Around(expression).FirstOrDefault(one => one["id"] is not null);
-        var title = step is null ? "" : StepNames.Of(step);
         var remedy = similar is null ? "Declare it, or correct its name." : $"Did you mean '{similar}'?";
-        var message = $"The step '{title}' uses the variable '{name}', which is not declared in its scope. {remedy}";
+        var message = $"The step '{step.Name}' uses the variable '{name}', which is not declared in its scope. {remedy}";
         if (access == VariableAccess.Read && similar is not null && !_created.Contains(null))
-            Faults.Add(new(expression["value"]!.GetPath().TrimStart('$', '.'), message));
+            Faults.Add(new(ActivityPath.Of(expression.Node["value"]!), message));
         else
             Warnings.Add(message);
     }

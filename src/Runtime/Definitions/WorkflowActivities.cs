@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Store;
 
 namespace Masterplan.Runtime.Definitions;
@@ -53,21 +54,16 @@ internal sealed class WorkflowActivities(RuntimeStore store, DefinitionChanges c
     }
 
     /// <summary>Adds the current version to embedded workflows that name none.</summary>
-    public void Pin(JsonNode? node)
+    public void Pin(JsonNode? root)
     {
-        if (node is JsonObject json)
+        var unpinned = StepTree.All(root).Where(step => StepTree.IsStep(step) && step["workflowDefinitionVersionId"] is null);
+        foreach (var step in unpinned.ToList())
         {
-            if (References.Text(json["id"]) is not null && References.Text(json["type"]) is { } type
-                && json["workflowDefinitionVersionId"] is null && (Find(type) is not null || json["workflowDefinitionId"] is not null)
-                && Resolve(json) is { Descriptor: { } descriptor })
-                (json["version"], json["workflowDefinitionId"], json["workflowDefinitionVersionId"]) = (
+            var mayEmbed = Find($"{step["type"]}") is not null || step["workflowDefinitionId"] is not null;
+            if (mayEmbed && Resolve(step) is { Descriptor: { } descriptor })
+                (step["version"], step["workflowDefinitionId"], step["workflowDefinitionVersionId"]) = (
                     descriptor.Version, descriptor.WorkflowDefinitionId, descriptor.WorkflowDefinitionVersionId);
-            foreach (var member in json.ToList())
-                Pin(member.Value);
         }
-        else if (node is JsonArray list)
-            foreach (var item in list)
-                Pin(item);
     }
 
     private ImmutableDictionary<string, ActivityDescriptor> ByType()

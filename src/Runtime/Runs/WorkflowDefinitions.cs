@@ -138,7 +138,7 @@ internal sealed partial class WorkflowDefinitions(
     [
         .. UnreachableSteps.Find(document).Select(step => $"No run can reach the step '{step}': no line leads to it from the start."),
         .. reader.IgnoredInputs(document).Select(input => input.ToString()),
-        .. new UnknownVariables(document).Warnings,
+        .. new UnknownVariables(new(document)).Warnings,
     ];
 
     public IReadOnlyList<VerdictHandling> Verdicts(JsonObject document)

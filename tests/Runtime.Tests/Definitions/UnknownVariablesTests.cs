@@ -24,7 +24,7 @@ public sealed class UnknownVariablesTests
     [InlineData("Liquid", "Variables.Ful {{ 'Variables.Ful' }} {% raw %}{{ Variables.Ful }}{% endraw %}", 0, 0)]
     public void A_misspelt_name_is_a_fault_and_a_doubtful_one_a_warning(string syntax, string text, int faults, int warnings)
     {
-        var found = new UnknownVariables(With(Activity("Elsa.WriteLine", "Say", ("text", Input(syntax, text)))));
+        var found = new UnknownVariables(new(With(Activity("Elsa.WriteLine", "Say", ("text", Input(syntax, text))))));
         (found.Faults.Count, found.Warnings.Count).ShouldBe((faults, warnings));
     }
 
@@ -54,7 +54,7 @@ public sealed class UnknownVariablesTests
 
         foreach (var file in Directory.GetFiles(Path.Combine(root.FullName, folder), "*.json", SearchOption.AllDirectories))
         {
-            var found = new UnknownVariables(JsonNode.Parse(File.ReadAllText(file))!.AsObject());
+            var found = new UnknownVariables(new(JsonNode.Parse(File.ReadAllText(file))!.AsObject()));
             found.Faults.ShouldBeEmpty(file);
             found.Warnings.ShouldBeEmpty(file);
         }

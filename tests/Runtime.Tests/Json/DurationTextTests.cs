@@ -35,7 +35,7 @@ public sealed class DurationTextTests
         var document = JsonNode.Parse($$"""{"root": {"timeSpan": {"typeName": "TimeSpan", "expression": {"type": "Literal", "value": "{{text}}"} } } }""");
 
         Values.To<TimeSpan>(text).ShouldBe(TimeSpan.FromMinutes(minutes));
-        AmbiguousDurations.In(document).ShouldHaveSingleItem().Path.ShouldBe("root.timeSpan.expression.value");
+        AmbiguousDurations.In(new(document!.AsObject())).ShouldHaveSingleItem().Path.ShouldBe("root.timeSpan.expression.value");
     }
 
     [Fact]

@@ -10,13 +10,34 @@ internal static class VerdictNotes
         where step.Stopping.Count > 0
         select $"The run stops if the step '{step.Step}' ends with {Either(step.Stopping)}.";
 
-    public static IEnumerable<string> Untested(IEnumerable<VerdictHandling> steps) =>
-        from step in steps
-        where step is { StoredIn: not null, IsTested: false } && step.Open.Any()
-        let effect = step.Stopping.Count > 0 ? "stops" : "continues"
-        select $"The step '{step.Step}' stores its verdict in '{step.StoredIn}', which no decision tests. "
-            + $"The run {effect} after {Either(step.Open)}. Connect that port to choose another way.";
+    public static IEnumerable<string> Untested(IEnumerable<VerdictHandling> steps) => steps.Select(WarningOf).OfType<string>();
 
-    private static string Either(IEnumerable<string> outcomes) =>
+    private static string? WarningOf(VerdictHandling step)
+    {
+        var errorsAtDone = step.Verdict.WithDone.Where(port => !step.Connects(port)).ToList();
+        if (errorsAtDone.Count > 0 && step is { IsRead: true, IsTested: false } && step.Connects(StepVerdict.Done))
+        {
+            return $"The step '{step.Step}' takes 'Done' also after {Either(errorsAtDone)}, and no decision tests its status code. "
+                + "Move that connection to the port of the good status code.";
+        }
+
+        if (!step.Open.Any() || DoubtAbout(step) is not { } doubt)
+            return null;
+
+        var effect = step.Stopping.Count > 0 ? "stops" : "continues";
+        return $"{doubt} The run {effect} after {Either(step.Open)}. Connect that port to choose another way.";
+    }
+
+    private static string? DoubtAbout(VerdictHandling step) => step switch
+    {
+        { IsTested: false, StoredIn: { } variable } =>
+            $"The step '{step.Step}' stores its verdict in '{variable}', which no decision tests.",
+        { IsTested: false, IsRead: true } => $"A later step reads the verdict of '{step.Step}', but no decision tests it.",
+        { StepBeforeTest: { } early, Stopping.Count: 0 } =>
+            $"The step '{early}' runs before a decision tests the verdict of '{step.Step}'.",
+        _ => null,
+    };
+
+    public static string Either(IEnumerable<string> outcomes) =>
         string.Join(" or ", outcomes.Select(outcome => $"'{outcome}'"));
 }

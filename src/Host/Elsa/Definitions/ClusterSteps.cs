@@ -1,4 +1,5 @@
 using Masterplan.Activities.Records;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Host.Elsa.Definitions;
 
@@ -30,6 +31,6 @@ internal static class ClusterSteps
 
         return TypeOf(step) is not null
             || step.ContainsKey("workflowDefinitionId")
-            || DefinitionNodes.Children(step).Exists(child => TakesClusterOfRun(child.Activity));
+            || StepTree.Children(step).Exists(TakesClusterOfRun);
     }
 }

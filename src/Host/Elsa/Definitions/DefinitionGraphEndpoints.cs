@@ -1,4 +1,5 @@
 using Masterplan.Host.Elsa.Requests;
+using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Host.Elsa.Definitions;
@@ -68,11 +69,11 @@ internal static class DefinitionGraphEndpoints
             await model.ExpandAsync(path[^1].Activity, cancellationToken);
             if (nodeId is null || References.Text(path[^1].Activity["nodeId"]) == nodeId)
                 return path;
-            var next = DefinitionNodes.Children(path[^1].Activity)
-                .Find(child => $"{nodeId}:".StartsWith($"{child.Activity["nodeId"]}:", StringComparison.Ordinal));
-            if (next.Activity is null)
+            var next = StepTree.Parts(path[^1].Activity)
+                .Find(part => StepTree.IsStep(part.Node) && $"{nodeId}:".StartsWith($"{part.Node["nodeId"]}:", StringComparison.Ordinal));
+            if (next.Node is null)
                 return null;
-            path.Add((Pascal(next.Port), next.Activity));
+            path.Add((Pascal(next.Member), next.Node));
         }
     }
 

@@ -1,4 +1,5 @@
 using Masterplan.Host.Elsa.Requests;
+using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Host.Elsa.Definitions;
@@ -42,9 +43,9 @@ internal static class DefinitionInput
         var restored = MissingActivities.Restore(activity);
         if (restored != activity)
             return restored;
-        foreach (var (_, child, replace) in DefinitionNodes.Children(activity))
+        foreach (var child in StepTree.Children(activity))
             if (Restored(child) is var changed && changed != child)
-                replace(changed);
+                child.ReplaceWith(changed);
         return activity;
     }
 

@@ -1,3 +1,4 @@
+using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Host.Elsa.Definitions;
@@ -25,7 +26,7 @@ internal static class DefinitionLayout
     {
         RemoveNulls(step);
         (step["metadata"] as JsonObject)?.Remove("designer");
-        foreach (var (_, child, _) in DefinitionNodes.Children(step))
+        foreach (var child in StepTree.Children(step))
             RemoveFromStep(child);
         if (References.Text(step["type"]) != "Elsa.Flowchart")
             return;

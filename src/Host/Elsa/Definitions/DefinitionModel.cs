@@ -1,13 +1,16 @@
 using Masterplan.Host.Clusters.Runbooks;
+using Masterplan.Host.Elsa.Definitions.Shipped;
+using Masterplan.Host.Elsa.Definitions.Warnings;
 using Masterplan.Host.Elsa.Descriptors;
 using Masterplan.Host.Elsa.Requests;
 using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Host.Elsa.Definitions;
 
 /// <summary>Adds members that Studio requires and a document may leave out.</summary>
-internal sealed class DefinitionModel(IActivityRegistry registry, IWorkflowDefinitions definitions)
+internal sealed class DefinitionModel(IActivityRegistry registry, IWorkflowDefinitions definitions, Release release)
 {
     private static readonly string[] Lists = ["variables", "inputs", "outputs", "outcomes"];
     private static readonly string[] Maps = ["customProperties", "options"];
@@ -26,6 +29,7 @@ internal sealed class DefinitionModel(IActivityRegistry registry, IWorkflowDefin
         .. TriggerWarnings.Of(document, definitions),
         .. ReferenceChecks.Warnings(document, registry),
         .. VerdictNotes.Untested(definitions.Verdicts(document)),
+        .. DrawingWarnings(document),
     ];
 
     /// <summary>Also those about the workflows that a published version calls.</summary>
@@ -70,6 +74,16 @@ internal sealed class DefinitionModel(IActivityRegistry registry, IWorkflowDefin
         var document = (JsonObject)published.Document.DeepClone();
         document["root"] = moved["root"]!.DeepClone();
         return published with { Document = document };
+    }
+
+    /// <summary>A shipped workflow reports its failures through its goal, so only the warnings about edits are left.</summary>
+    private IEnumerable<string> DrawingWarnings(JsonObject document)
+    {
+        var shipped = release.Find($"{document["definitionId"]}");
+        return WarningsOf(new(document)).Except(shipped is null ? [] : WarningsOf(new(shipped.Document)));
+
+        IEnumerable<string> WarningsOf(WorkflowDrawing drawing) =>
+            [.. LoopWarnings.Of(drawing), .. DeadStepWarnings.Of(drawing, registry), .. FailurePathWarnings.Of(drawing)];
     }
 
     private JsonObject Completed(JsonObject document)
@@ -129,9 +143,9 @@ internal sealed class DefinitionModel(IActivityRegistry registry, IWorkflowDefin
         if (MissingActivities.IsMissing(activity, registry))
             return MissingActivities.Hide(activity);
         InputDefaults.Fill(activity, registry);
-        foreach (var (_, child, replace) in DefinitionNodes.Children(activity))
+        foreach (var child in StepTree.Children(activity))
             if (Shown(child) is var shown && shown != child)
-                replace(shown);
+                child.ReplaceWith(shown);
         return activity;
     }
 }

@@ -1,3 +1,4 @@
+using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Host.Elsa.Definitions;
@@ -5,23 +6,9 @@ namespace Masterplan.Host.Elsa.Definitions;
 internal static class DefinitionNodes
 {
     public const string WorkflowType = "Elsa.Workflow";
-    private static readonly string[] NoActivities = ["metadata", "customProperties", "connections", "variables"];
-
-    /// <summary>An activity has an id and a type; an expression has only a type, a variable an id and a type name.</summary>
-    public static bool IsActivity(JsonNode? node) =>
-        node is JsonObject json && References.Text(json["id"]) is not null && References.Text(json["type"]) is not null;
-
-    public static List<(string Port, JsonObject Activity, Action<JsonObject> Replace)> Children(JsonObject activity) =>
-        [.. activity.Where(member => !NoActivities.Contains(member.Key)).ToList()
-            .SelectMany(member => Below(member.Key, member.Value, replacement => activity[member.Key] = replacement))];
 
     /// <summary>The activity and all activities below it.</summary>
-    public static IEnumerable<JsonObject> All(JsonNode? root)
-    {
-        if (root is not JsonObject activity)
-            return [];
-        return Children(activity).SelectMany(child => All(child.Activity)).Prepend(activity);
-    }
+    public static IEnumerable<JsonObject> All(JsonNode? root) => StepTree.All(root);
 
     /// <summary>As the designer shows it.</summary>
     public static string NameOf(JsonObject activity) => StepNames.Of(activity);
@@ -33,22 +20,6 @@ internal static class DefinitionNodes
     {
         var expression = (input as JsonObject)?["expression"] as JsonObject;
         return References.Text(expression?["type"]) == "Literal" ? expression!["value"]?.ToString() : null;
-    }
-
-    private static IEnumerable<(string Port, JsonObject Activity, Action<JsonObject> Replace)> Below(
-        string port, JsonNode? node, Action<JsonObject> replace)
-    {
-        if (IsActivity(node))
-            return [(port, (JsonObject)node!, replace)];
-        return node switch
-        {
-            // The value of an input is data, even if it has an id and a type.
-            JsonObject input when input["expression"] is JsonObject => [],
-            JsonArray list => Enumerable.Range(0, list.Count)
-                .SelectMany(index => Below(port, list[index], replacement => list[index] = replacement)),
-            JsonObject json => json.ToList().SelectMany(member => Below(port, member.Value, replacement => json[member.Key] = replacement)),
-            _ => [],
-        };
     }
 }
 
@@ -76,7 +47,7 @@ internal static class ActivityCompletion
         if (Lists.TryGetValue(References.Text(activity["type"]) ?? "", out var lists))
             foreach (var list in lists.Where(list => activity[list] is not JsonArray))
                 activity[list] = new JsonArray();
-        foreach (var (_, child, _) in DefinitionNodes.Children(activity))
+        foreach (var child in StepTree.Children(activity))
             Complete(child, registry, nodeId);
         return activity;
     }

@@ -13,14 +13,19 @@ internal sealed partial class RunbookChecks(JsonObject document, JsonObject step
 {
     public static bool Covers(Type activity) => activity.Namespace == typeof(ForEachNode).Namespace;
 
-    public static IEnumerable<string> Of(JsonObject document, string id, ActivityDescriptor kind)
+    public static IEnumerable<(JsonObject Step, string Reason)> Of(
+        JsonObject document, IReadOnlyDictionary<string, ActivityDescriptor> kinds)
     {
-        if (!Covers(kind.ClrType))
-            return [];
-
-        return DefinitionNodes.All(document["root"])
-            .Where(step => $"{step["id"]}" == id)
-            .SelectMany(step => new RunbookChecks(document, step, kind).Faults());
+        var steps = DefinitionNodes.All(document["root"]).ToList();
+        var isOpen = steps.Where(DefinitionNodes.IsTrigger).Any(IsOpenEndpoint);
+        var lists = steps.Prepend(document).Select(scope => scope["variables"]).Append(document["outputs"]);
+        var declared = lists.SelectMany(list => TextsOf(list, "id").Concat(TextsOf(list, "name"))).ToHashSet();
+        return
+            from step in steps
+            let kind = kinds.GetValueOrDefault($"{step["id"]}")
+            where kind is not null && Covers(kind.ClrType)
+            from reason in new RunbookChecks(document, step, kind).Faults(isOpen, declared)
+            select (step, reason);
     }
 
     private static JsonObject? ExpressionOf(JsonNode? input) => (input as JsonObject)?["expression"] as JsonObject;
@@ -45,9 +50,8 @@ internal sealed partial class RunbookChecks(JsonObject document, JsonObject step
     [GeneratedRegex("""\\.|"(\\.|[^"\\\n])*"|'[^'\n]*'""")]
     public static partial Regex Quoted();
 
-    private IEnumerable<string> Faults()
+    private IEnumerable<string> Faults(bool isOpen, HashSet<string> declared)
     {
-        var isOpen = DefinitionNodes.All(document["root"]).Where(DefinitionNodes.IsTrigger).Any(IsOpenEndpoint);
         if (isOpen)
             yield return "Anybody could start this step. Switch on 'Authorize' in the HTTP endpoint.";
 
@@ -60,7 +64,7 @@ internal sealed partial class RunbookChecks(JsonObject document, JsonObject step
             _ => [],
         };
         var ofInputs = step.SelectMany(member => OfInput(member.Key, member.Value));
-        foreach (var fault in ofInputs.Concat(OfOutputs()).Concat(ofKind))
+        foreach (var fault in ofInputs.Concat(OfOutputs(declared)).Concat(ofKind))
             yield return fault;
     }
 
@@ -100,18 +104,12 @@ internal sealed partial class RunbookChecks(JsonObject document, JsonObject step
         return ReferenceChecks.FaultOf(reference, document);
     }
 
-    private IEnumerable<string> OfOutputs()
-    {
-        var scopes = DefinitionNodes.All(document["root"]).Prepend(document);
-        var lists = scopes.Select(scope => scope["variables"]).Append(document["outputs"]);
-        var declared = lists.SelectMany(list => TextsOf(list, "id").Concat(TextsOf(list, "name")));
-        return
-            from output in kind.Outputs
-            let binding = (step[output.JsonName] as JsonObject)?["memoryReference"] as JsonObject
-            let target = $"{binding?["id"]}"
-            where target.Length > 0 && !declared.Contains(target)
-            select $"The output '{output.DisplayName}' is bound to '{target}', which is no declared variable.";
-    }
+    private IEnumerable<string> OfOutputs(HashSet<string> declared) =>
+        from output in kind.Outputs
+        let binding = (step[output.JsonName] as JsonObject)?["memoryReference"] as JsonObject
+        let target = $"{binding?["id"]}"
+        where target.Length > 0 && !declared.Contains(target)
+        select $"The output '{output.DisplayName}' is bound to '{target}', which is no declared variable.";
 
     private IEnumerable<string> OfLoop()
     {

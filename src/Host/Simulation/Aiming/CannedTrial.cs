@@ -4,6 +4,7 @@ using Masterplan.Host.Elsa.Definitions;
 using Masterplan.Host.Elsa.Definitions.Files;
 using Masterplan.Host.Simulation.Checks;
 using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Runs;
 using Masterplan.Runtime.Store;
 
@@ -42,7 +43,7 @@ internal sealed class CannedTrial(ParsedFile file, CannedCase canned)
             .Select(line => $"{(line["source"] as JsonObject)?["port"] ?? line["sourcePort"]}");
         return ports.Intersect(FailurePorts).Any()
             || $"{step["type"]}" == "Masterplan.Always"
-            || (ResultsReader.IsRequest(step) && DefinitionNodes.Children(step).Count > 0)
+            || (ResultsReader.IsRequest(step) && StepTree.Children(step).Count > 0)
             || DefinitionNodes.Literal(step["continuePastFailures"]) is "true" or "True";
     }
 

@@ -1,138 +1,139 @@
-#if ELSA
-using System.Text.RegularExpressions;
-#endif
-
 namespace Masterplan.Runtime.Authoring.Verdicts;
 
-/// <summary>A step in the JSON of a definition, which is the same on our runtime and on Elsa.</summary>
-internal sealed partial record DrawnStep(JsonObject Node)
+/// <summary>A step of a <see cref="WorkflowDrawing"/>, with its place and its connections.</summary>
+public sealed class DrawnStep
 {
-    private static readonly string[] NoContent = ["metadata", "customProperties", "connections", "variables"];
+    private readonly List<DrawnStep> _children = [];
+    private readonly List<DrawnExpression> _expressions = [];
+    private readonly List<DrawnLine> _next = [];
+    private readonly List<DrawnLine> _previous = [];
 
-    public string Id => $"{Node["id"]}";
+    internal DrawnStep(WorkflowDrawing drawing, JsonObject node, DrawnStep? container, string slot)
+    {
+        (Drawing, Node, Container, Slot) = (drawing, node, container, slot);
+        (Id, Type) = (Text(node["id"]) ?? "", Text(node["type"]) ?? "");
+        foreach (var (member, part) in StepTree.Parts(node))
+        {
+            if (StepTree.IsStep(part))
+                _children.Add(new(drawing, part, this, member));
+            else if (part["value"] is not null)
+                _expressions.Add(new(this, member, part));
+        }
 
-    public string Type => $"{Node["type"]}";
+        ConnectChildren();
+    }
 
-    public string Name => GivenName ?? Id;
+    public WorkflowDrawing Drawing { get; }
 
-    public string? GivenName => Text(Member(Node["metadata"], "displayText")) ?? Text(Node["name"]);
+    public JsonObject Node { get; }
+
+    public string Id { get; }
+
+    public string Type { get; }
+
+    public string Name => GivenNameOf(Node) ?? Id;
+
+    public DrawnStep? Container { get; }
+
+    /// <summary>The member of the container that holds the step, such as <c>body</c>.</summary>
+    public string Slot { get; }
+
+    public IReadOnlyList<DrawnStep> Children => _children;
+
+    public IReadOnlyList<DrawnExpression> Expressions => _expressions;
 
     /// <summary>The connections that leave the step. In a sequence, <c>Done</c> leads to the next step.</summary>
-    public IEnumerable<(string Port, DrawnStep Target)> Next => Container switch
-    {
-        { Type: "Elsa.Flowchart" } chart => NextIn(chart),
-        { Type: "Elsa.Sequence" } sequence => sequence.Children
-            .SkipWhile(step => step != this)
-            .Take(1..2)
-            .Select(step => (StepVerdict.Done, step)),
-        _ => [],
-    };
+    public IReadOnlyList<DrawnLine> Next => _next;
 
-    /// <summary>The step's own expressions, each with the name of its input.</summary>
-    public IEnumerable<(string Input, string Type, JsonNode Value)> Expressions =>
-        from part in Parts
-        where !IsStep(part.Value) && part.Value["value"] is not null
-        let type = $"{part.Value["type"]}"
-        let value = part.Value["value"]!
-        select (part.Name, type, type is "JavaScript" or "CSharp" || part.Name == "script" ? WithoutComments($"{value}") : value);
+    public IReadOnlyList<DrawnLine> Previous => _previous;
 
     /// <summary>From the innermost to the root.</summary>
     public IEnumerable<DrawnStep> Containers => Container is { } inner ? inner.Containers.Prepend(inner) : [];
 
-    /// <summary>No container takes over the failure of a clean-up.</summary>
-    public bool HasPathForFailure =>
-        Next.Any(next => next.Port == IMayFail.Port)
-        || MayBeSwitchedOn("ContinuePastFailures")
-        || (Container is { } container && container.Node["cleanUp"] != Node && container.HasPathForFailure);
+    /// <summary>The step and all steps below it.</summary>
+    public IEnumerable<DrawnStep> Tree => _children.SelectMany(child => child.Tree).Prepend(this);
 
-    private DrawnStep? Container
+    /// <summary>No container takes over the failure of a clean-up.</summary>
+    internal bool HasPathForFailure =>
+        Connects(IMayFail.Port)
+        || MayBeSwitchedOn("ContinuePastFailures")
+        || (Container is { HasPathForFailure: true } && Slot != "cleanUp");
+
+    private bool IsLoop =>
+        Type is "Elsa.For" or "Elsa.While" || Type.Contains("ForEach", StringComparison.Ordinal);
+
+    public static string? GivenNameOf(JsonObject step) =>
+        Text(StepTree.Member(step["metadata"], "displayText")) ?? Text(step["name"]);
+
+    public bool Connects(string port) => _next.Exists(line => line.Port == port);
+
+    internal JsonNode? Argument(string property) => Node[JsonNamingPolicy.CamelCase.ConvertName(property)];
+
+    internal bool MayBeSwitchedOn(string input)
     {
-        get
-        {
-            var parent = Node.Parent;
-            while (parent is not null && !IsStep(parent))
-                parent = parent.Parent;
-            return parent is JsonObject step ? new(step) : null;
-        }
+        var expression = StepTree.Member(Argument(input), "expression");
+        return $"{StepTree.Member(expression, "value")}" is not ("" or "false" or "False");
     }
 
-    private IEnumerable<DrawnStep> Children =>
-        Parts.Where(part => IsStep(part.Value)).Select(part => new DrawnStep(part.Value));
-
-    public IEnumerable<DrawnStep> Tree => Children.SelectMany(child => child.Tree).Prepend(this);
-
-    private IEnumerable<(string Name, JsonObject Value)> Parts =>
-        from member in Node
-        where !NoContent.Contains(member.Key)
-        from part in TypedIn(member.Value)
-        select (member.Key, part);
-
-    public static JsonNode? Member(JsonNode? node, string name) => (node as JsonObject)?[name];
-
-    /// <summary>Elsa may write a list as an object with <c>$values</c>.</summary>
-    public static IEnumerable<JsonObject> Items(JsonNode? list) =>
-        ((Member(list, "$values") ?? list) as JsonArray ?? []).OfType<JsonObject>();
-
-    public JsonNode? Argument(string property) => Node[JsonNamingPolicy.CamelCase.ConvertName(property)];
-
-    public DrawnStep? Find(string id) => Tree.FirstOrDefault(step => step.Id == id);
-
-    public bool MayBeSwitchedOn(string input) =>
-        $"{Member(Member(Argument(input), "expression"), "value")}" is not ("" or "false" or "False");
-
-    /// <summary>The steps that can run after this one has taken <c>Done</c>.</summary>
-    public HashSet<DrawnStep> Later(Func<DrawnStep, bool> endsAt)
+    /// <summary>The steps that can run after this one has taken <c>Done</c>, nearest first.</summary>
+    internal IEnumerable<DrawnStep> Later(Func<DrawnStep, bool> endsAt, bool leavesLoops = true)
     {
-        var found = new HashSet<DrawnStep>();
         var entered = new HashSet<DrawnStep>();
-        Leave(this, Next.Where(next => next.Port == StepVerdict.Done));
-        return found;
-
-        void Leave(DrawnStep step, IEnumerable<(string Port, DrawnStep Target)> ways)
+        var leaving = new Queue<(DrawnStep Step, bool TakesAllPorts)>([(this, false)]);
+        while (leaving.TryDequeue(out var next))
         {
+            var (step, takesAllPorts) = next;
+            var ways = step.Next.Where(line => takesAllPorts || line.Port == StepVerdict.Done);
             foreach (var target in ways.Select(way => way.Target).Where(entered.Add))
             {
-                found.UnionWith(target.Tree);
+                foreach (var inner in target.Tree)
+                    yield return inner;
                 if (!endsAt(target))
-                    Leave(target, target.Next);
+                    leaving.Enqueue((target, true));
             }
 
             // A step with several ports may take one that leads nowhere.
-            var continues = step.Next.Any(next => next.Port == StepVerdict.Done);
-            if (continues || step.Container is not { } container)
-                return;
+            if (step.Connects(StepVerdict.Done) || step.Container is not { } container)
+                continue;
 
             // The condition of a loop comes after its body too.
             if (container.Type == "Elsa.While")
-                found.Add(container);
-            Leave(container, container.Next);
+                yield return container;
+            if (!container.IsLoop || (leavesLoops && !endsAt(container)))
+                leaving.Enqueue((container, true));
         }
     }
 
-    private IEnumerable<(string Port, DrawnStep Target)> NextIn(DrawnStep chart) =>
-        from line in Items(chart.Node["connections"])
-        where EndOf(line["source"]) == Id
-        join target in chart.Children on EndOf(line["target"]) equals target.Id
-        let port = Text(Member(line["source"], "port") ?? line["sourcePort"])
-        select (port ?? StepVerdict.Done, target);
-
-    private static JsonNode WithoutComments(string script) => StringOrComment().Replace(script, "${text}");
-
-    [GeneratedRegex("""(?<text>\\.|(?<quote>["'`])(\\.|[^\\])*?\k<quote>)|//[^\n]*|/\*.*?\*/""", RegexOptions.Singleline)]
-    private static partial Regex StringOrComment();
-
-    private static string? EndOf(JsonNode? end) => Text(Member(end, "activity") ?? end);
+    private static string EndOf(JsonNode? end) => Text(StepTree.Member(end, "activity") ?? end) ?? "";
 
     private static string? Text(JsonNode? node) => node is JsonValue && $"{node}" is [_, ..] text ? text : null;
 
-    private static bool IsStep(JsonNode node) => Member(node, "id") is not null && Member(node, "type") is not null;
-
-    /// <summary>Steps and expressions are the objects that have a type.</summary>
-    private static IEnumerable<JsonObject> TypedIn(JsonNode? node) => node switch
+    private static void Connect(DrawnStep source, string port, DrawnStep target)
     {
-        JsonObject typed when typed.ContainsKey("type") => [typed],
-        JsonObject members => members.SelectMany(member => TypedIn(member.Value)),
-        JsonArray items => items.SelectMany(TypedIn),
-        _ => [],
-    };
+        var line = new DrawnLine(source, port, target);
+        source._next.Add(line);
+        target._previous.Add(line);
+    }
+
+    private void ConnectChildren()
+    {
+        if (Type == "Elsa.Sequence")
+        {
+            foreach (var (source, target) in _children.Zip(_children.Skip(1)))
+                Connect(source, StepVerdict.Done, target);
+        }
+
+        if (Type != "Elsa.Flowchart")
+            return;
+
+        var byId = _children.DistinctBy(child => child.Id).ToDictionary(child => child.Id);
+        foreach (var line in StepTree.Items(Node["connections"]))
+        {
+            var port = Text(StepTree.Member(line["source"], "port") ?? line["sourcePort"]);
+            if (byId.TryGetValue(EndOf(line["source"]), out var source) && byId.TryGetValue(EndOf(line["target"]), out var target))
+                Connect(source, port ?? StepVerdict.Done, target);
+        }
+    }
 }
+
+public sealed record DrawnLine(DrawnStep Source, string Port, DrawnStep Target);

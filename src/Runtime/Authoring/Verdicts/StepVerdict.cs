@@ -14,7 +14,7 @@ public sealed record StepVerdict(string Good, params IReadOnlyList<string> Bad)
     /// <summary>In a step's journal data: the bad outcome with which it has ended.</summary>
     public const string JournalKey = "BadOutcome";
 
-    /// <summary>A later step handles a bad outcome by reading one of these outputs.</summary>
+    /// <summary>A later step handles a bad outcome by testing one of these outputs.</summary>
     public IReadOnlyList<string> Outputs { get; init; } = [];
 
     /// <summary>An output that later steps compare with. If one reads it, the verdict needs no test.</summary>

@@ -3,35 +3,27 @@ namespace Masterplan.Runtime.Authoring.Verdicts;
 /// <summary>What a definition does with the verdict of one of its steps.</summary>
 public sealed class VerdictHandling
 {
-    /// <summary>The inputs by which Elsa's activities choose a way.</summary>
-    private static readonly string[] Tests = ["condition", "cases", "script"];
-
     private readonly ILookup<string, string> _next;
     private readonly bool _mayAccept;
     private readonly bool _isCaught;
 
-    /// <summary>The step is a node of its whole definition.</summary>
-    public VerdictHandling(JsonObject step, StepVerdict verdict)
+    public VerdictHandling(DrawnStep step, StepVerdict verdict)
     {
-        var drawn = new DrawnStep(step);
-        (Step, Verdict) = (drawn.Name, verdict);
-        _next = drawn.Next.ToLookup(next => next.Port, next => next.Target.Name);
-        HasCleanUp = drawn.Containers.Any(container => container.Node["cleanUp"] is not null);
-        _mayAccept = verdict.AcceptedBy.Any(drawn.MayBeSwitchedOn);
-        _isCaught = !verdict.IsFinal && drawn.HasPathForFailure;
+        (Step, Verdict) = (step.Name, verdict);
+        _next = step.Next.ToLookup(next => next.Port, next => next.Target.Name);
+        HasCleanUp = step.Containers.Any(container => container.Node["cleanUp"] is not null);
+        _mayAccept = verdict.AcceptedBy.Any(step.MayBeSwitchedOn);
+        _isCaught = !verdict.IsFinal && step.HasPathForFailure;
 
-        var outputs = verdict.Outputs.Select(name => new DrawnOutput(drawn, name)).ToList();
-        var readings = outputs.SelectMany(output => output.Readings()).ToList();
-        var isReadElsewhere = drawn.Later(endsAt: _ => false)
-            .Select(later => later.Type)
-            .Append($"{step.Root["definitionId"]}")
-            .Any(verdict.ReadBy.Contains);
-        var isBaseline = verdict.Baseline is { } baseline && new DrawnOutput(drawn, baseline).Readings().Any();
-        var isReturned = outputs.Exists(output => output.IsReturned);
+        var outputs = verdict.Outputs.Select(name => DrawnValue.OfOutput(step, name)).ToList();
+        var uses = new VerdictUses(step, outputs);
+        var isPassedOn = uses.IsReturned || IsReadElsewhere(step, verdict) || IsBaseline(step, verdict);
 
-        IsTested = isReadElsewhere || isBaseline || isReturned || readings.Exists(Tests.Contains);
-        IsRead = IsTested || readings.Count > 0;
+        IsTested = isPassedOn || uses.IsTested;
+        IsRead = IsTested || uses.IsRead;
         StoredIn = outputs.Select(output => output.Variable).FirstOrDefault(name => name is not null);
+        if (uses.IsTested && !isPassedOn)
+            StepBeforeTest = uses.ActingSteps().FirstOrDefault()?.Name;
     }
 
     /// <summary>The step's name, as the designer shows it.</summary>
@@ -44,7 +36,11 @@ public sealed class VerdictHandling
 
     public bool IsRead { get; }
 
+    /// <summary>A later step chooses a way by the verdict, or the caller gets it. A log or a message is not enough.</summary>
     public bool IsTested { get; }
+
+    /// <summary>A step that acts after every outcome, because no decision comes before it.</summary>
+    public string? StepBeforeTest { get; }
 
     public string? StoredIn { get; }
 
@@ -69,8 +65,20 @@ public sealed class VerdictHandling
         // If only other ports are connected, the way would end here in silence.
         var reachesDone = Connects(StepVerdict.Done) && !Verdict.WithoutDone.Contains(bad);
         var hasWayOn = _next.Count == 0 || reachesDone;
-        return hasWayOn && (IsRead || isAccepted) ? [bad, StepVerdict.Done] : null;
+        return hasWayOn && (IsTested || isAccepted) ? [bad, StepVerdict.Done] : null;
     }
+
+    private static bool IsReadElsewhere(DrawnStep step, StepVerdict verdict)
+    {
+        if (verdict.ReadBy.Contains($"{step.Drawing.Document["definitionId"]}"))
+            return true;
+
+        return step.Drawing.Types.Overlaps(verdict.ReadBy)
+            && step.Later(endsAt: _ => false).Any(later => verdict.ReadBy.Contains(later.Type));
+    }
+
+    private static bool IsBaseline(DrawnStep step, StepVerdict verdict) =>
+        verdict.Baseline is { } baseline && DrawnValue.OfOutput(step, baseline).Readings(outlastsRounds: true).Any();
 
     private bool Takes(string bad) =>
         Connects(bad) || (Verdict.WithDone.Contains(bad) && Connects(StepVerdict.Done));

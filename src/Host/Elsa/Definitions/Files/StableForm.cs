@@ -1,4 +1,5 @@
 using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Json;
 
@@ -176,7 +177,7 @@ internal sealed class StableForm(IActivityRegistry registry)
     }
 
     private static bool HasSteps(JsonObject fields) =>
-        DefinitionNodes.IsActivity(fields) || fields.Any(one => DefinitionNodes.IsActivity(one.Value));
+        StepTree.IsStep(fields) || fields.Any(one => StepTree.IsStep(one.Value));
 
     /// <summary>A value is the user's data, and keeps its order.</summary>
     private static string Line(JsonNode? node, bool isData = false)

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Masterplan.Host.Elsa.Definitions.Files;
+using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Host.Elsa.Definitions.Shipped;
@@ -40,10 +41,10 @@ internal sealed record FlatWorkflow(JsonObject Head, Dictionary<string, JsonObje
         JsonObject Fill(JsonObject part)
         {
             var whole = (JsonObject)part.DeepClone();
-            foreach (var (_, child, replace) in DefinitionNodes.Children(whole))
+            foreach (var child in StepTree.Children(whole))
             {
                 if (unplaced.Remove(IdOf(child), out var step))
-                    replace(Fill(step));
+                    child.ReplaceWith(Fill(step));
                 else
                     misplaced(IdOf(child));
             }
@@ -76,9 +77,9 @@ internal sealed record FlatWorkflow(JsonObject Head, Dictionary<string, JsonObje
 
     private void Extract(JsonObject owner)
     {
-        foreach (var (_, child, replace) in DefinitionNodes.Children(owner))
+        foreach (var child in StepTree.Children(owner))
         {
-            replace(Placeholder(IdOf(child)));
+            child.ReplaceWith(Placeholder(IdOf(child)));
             if (!Steps.TryAdd(IdOf(child), child))
                 RepeatedIds.Add(IdOf(child));
             Extract(child);

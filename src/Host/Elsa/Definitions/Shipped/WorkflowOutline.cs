@@ -1,3 +1,4 @@
+using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Host.Elsa.Definitions.Shipped;
@@ -66,7 +67,7 @@ internal sealed class WorkflowOutline
 
         Set(part, "next", Next($"{step["id"]}", connections));
         AddDeclared("Variable", step["variables"]);
-        foreach (var (_, child, _) in DefinitionNodes.Children(step))
+        foreach (var child in StepTree.Children(step))
             AddStep(child, step["connections"] as JsonArray);
     }
 
@@ -91,7 +92,7 @@ internal sealed class WorkflowOutline
 
     public string Setting(JsonNode? value) => value switch
     {
-        JsonObject child when DefinitionNodes.IsActivity(child) => $"step {_names.OfStep(child)}",
+        JsonObject child when StepTree.IsStep(child) => $"step {_names.OfStep(child)}",
         JsonObject variable when variable.ContainsKey("typeName") && variable["name"] is { } name => $"{name}",
         JsonObject input when input.ContainsKey("expression") => Expression(input["expression"] as JsonObject),
         JsonObject output when output.ContainsKey("memoryReference") => Output(output["memoryReference"] as JsonObject),
