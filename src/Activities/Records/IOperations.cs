@@ -26,6 +26,9 @@ public sealed record OperationRequest(string Operation, string Cluster, JsonObje
     /// <summary>The losses that were accepted for the run that asks. Null accepts all.</summary>
     internal string? AcceptedLosses { get; init; }
 
+    /// <summary>The input that tells when a schedule's run was due.</summary>
+    internal object? Firing { get; init; }
+
     /// <summary>The step that asks. If its operation has failed, a retry of the step starts a new run.</summary>
     internal (string Instance, string Execution)? Step { get; init; }
 }

@@ -8,6 +8,7 @@ namespace Masterplan.Activities.Specs;
 internal static partial class TriggerRules
 {
     private const int MostTriggers = 50;
+    private const int LongestDeadline = 366 * 24 * 60;
 
     /// <summary>The first parts of the keys in docs/reference/findings.md that can be seen to fail.</summary>
     public static IReadOnlyList<string> Findings { get; } =
@@ -48,6 +49,12 @@ internal static partial class TriggerRules
             yield return new("cron", ofCron);
         if (hasFinding && FindingFault(trigger.Finding) is { } ofFinding)
             yield return new("finding", ofFinding);
+
+        var deadline = trigger.StartingDeadlineMinutes;
+        if (deadline is < 0 or > LongestDeadline)
+            yield return new("startingDeadlineMinutes", $"{deadline} is not possible; use 1 to {LongestDeadline}, or 0 for no limit.");
+        else if (deadline > 0 && hasFinding)
+            yield return new("startingDeadlineMinutes", "It limits only the runs that cron starts. Remove it.");
 
         if (trigger.PerDay is < 1 or > 100)
             yield return new("perDay", $"{trigger.PerDay} is not possible; use 1 to 100.");

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Text.Json.Serialization;
 using Cronos;
 
 namespace Masterplan.Activities.Specs;
@@ -14,6 +15,11 @@ public sealed record TriggerSpec : SpecItem
     [Description("When it starts, in maintenance.timeZone: minute, hour, day of month, month and weekday.")]
     public string Cron { get; init; } = "";
 
+    /// <summary>The digests in approvals and plan files of earlier releases lack it.</summary>
+    [Description("How many minutes late cron may start a run, as after an outage. A later run is skipped. 0: no limit.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int StartingDeadlineMinutes { get; init; }
+
     [Description("Instead of cron: the key of a finding or its first parts, as in pressure or check/shop.")]
     public string Finding { get; init; } = "";
 
@@ -25,6 +31,8 @@ public sealed record TriggerSpec : SpecItem
     public IReadOnlyDictionary<string, string> Inputs { get; init; } = new Dictionary<string, string>();
 
     public override string Identity() => Name;
+
+    internal TimeSpan? StartingDeadline() => StartingDeadlineMinutes > 0 ? TimeSpan.FromMinutes(StartingDeadlineMinutes) : null;
 
     /// <summary>Null for a finding, and for a date that never comes.</summary>
     internal DateTimeOffset? NextAfter(DateTimeOffset time, string timeZone)

@@ -5,7 +5,6 @@ using Masterplan.Host.Clusters.Steering;
 using Masterplan.Host.Elsa.Requests;
 using Masterplan.Host.Setup;
 using Masterplan.Runtime.Authoring;
-using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Api;
 
@@ -32,12 +31,12 @@ internal static class RunEndpoints
             .Produces(StatusCodes.Status204NoContent);
     }
 
-    private static async Task<IResult> ListAsync([AsParameters] RunListQuery query, IWorkflowInstances instances, HostSetup host,
-        RunClouds clouds, WorkflowNames names, CancellationToken cancellationToken)
+    private static async Task<IResult> ListAsync([AsParameters] RunListQuery query, RunLists lists, HostSetup host,
+        WorkflowNames names, CancellationToken cancellationToken)
     {
-        var runs = await RunLine.ListAsync(instances, await names.WidenAsync(query.Filter, cancellationToken), cancellationToken);
+        var runs = await lists.ReadAsync(query, cancellationToken);
         var lines = new List<RunLine>();
-        foreach (var run in await clouds.CompleteAsync(runs.Items, cancellationToken))
+        foreach (var run in runs.Items)
             lines.Add(await names.CompleteAsync(run.At(host), cancellationToken));
         return Results.Ok(new RunList(lines, query.Number, query.Size, runs.TotalCount));
     }

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Masterplan.Activities.Steps;
 using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Elsa.Requests;
 using Masterplan.Runtime.Authoring;
@@ -20,11 +21,20 @@ internal sealed record RunListQuery
     [FromQuery(Name = "definition"), Description("Only runs of this workflow.")]
     public string? Definition { get; init; }
 
-    [FromQuery(Name = "status"), Description("under-way, suspended, paused, succeeded, failed or cancelled.")]
+    [FromQuery(Name = "status"), Description("under-way, suspended, paused, succeeded, failed, cancelled or skipped.")]
     public string? Status { get; init; }
 
     [FromQuery(Name = "search"), Description("Only runs with this text in their id, workflow, cluster, version, nodes or incidents.")]
     public string? Search { get; init; }
+
+    [FromQuery(Name = "since"), Description($"Only runs that started then or later: {PastTime.Examples}, in UTC or with an offset.")]
+    public string? Since { get; init; }
+
+    [FromQuery(Name = "until"), Description("Only runs that started before this time.")]
+    public string? Until { get; init; }
+
+    [FromQuery(Name = "startedBy"), Description("Only runs that this user, key or trigger started. 'schedule' selects all scheduled runs.")]
+    public string? StartedBy { get; init; }
 
     [FromQuery(Name = "all"), Description("true includes scheduled runs that had nothing to do. So does naming their workflow.")]
     public string? All { get; init; }
@@ -46,15 +56,38 @@ internal sealed record RunListQuery
 
     public int Size => Math.Clamp(Request.Number("pageSize") ?? UsualPage, 1, LargestPage);
 
-    public InstanceFilter Filter => Of(Status) with
+    public InstanceFilter FilterAt(DateTimeOffset now) => Of(Status) with
     {
         CorrelationId = Text(Cluster),
         DefinitionId = Text(Definition),
         Idle = IncludesIdle || Text(Definition) is not null ? null : new(IsIdle: false, RunLine.MayIdle),
         SearchTerm = Text(Search),
+        Times = TimesAt(now),
         Skip = (int)Math.Min((long)Number * Size, int.MaxValue),
         Take = Size,
     };
+
+    private List<TimeFilter> TimesAt(DateTimeOffset now)
+    {
+        var (times, faults) = (new List<TimeFilter>(), new List<ConfigurationFault>());
+        Add("since", Since, TimeComparison.GreaterThanOrEqual);
+        Add("until", Until, TimeComparison.LessThan);
+        if (times is [var since, var until] && until.Timestamp <= since.Timestamp)
+            faults.Add(new("until", $"'{Until}' is not later than '{Since}', so no run can match."));
+
+        return faults.Count == 0 ? times : throw new ConfigurationException("The filter of runs", faults);
+
+        void Add(string name, string? text, TimeComparison comparison)
+        {
+            if (string.IsNullOrWhiteSpace(text))
+                return;
+
+            if (PastTime.Parse(text, now) is { } time)
+                times.Add(new(InstanceTime.CreatedAt, comparison, time));
+            else
+                faults.Add(new(name, $"'{text}' is not a time. Write it as {PastTime.Examples}."));
+        }
+    }
 
     private static string? Text(string? value) => string.IsNullOrEmpty(value) ? null : value;
 
@@ -67,7 +100,8 @@ internal sealed record RunListQuery
         "succeeded" => new() { SubStatuses = [WorkflowSubStatus.Finished] },
         "failed" => new() { SubStatuses = [WorkflowSubStatus.Faulted] },
         "cancelled" => new() { SubStatuses = [WorkflowSubStatus.Cancelled] },
+        "skipped" => new() { IsSkipped = true },
         _ => throw new RequestRefusedException("status",
-            $"'{status}' is none of under-way, suspended, paused, succeeded, failed and cancelled."),
+            $"'{status}' is none of under-way, suspended, paused, succeeded, failed, cancelled and skipped."),
     };
 }

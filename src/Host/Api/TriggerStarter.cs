@@ -76,13 +76,15 @@ internal sealed class TriggerStarter(IServiceProvider services, ClusterChecks ch
     public async Task<OperationStart> StartAsync(
         ClusterTrigger trigger, Occurrence? occurrence, CancellationToken cancellationToken)
     {
-        var (cluster, caller) = (trigger.Plan.Name, $"trigger {trigger.Id}");
-        var key = $"{caller} {occurrence?.At ?? audit.Now:O} {occurrence?.Finding}";
+        var (cluster, caller, key) = (trigger.Plan.Name, CallerOf(trigger), KeyOf(trigger, occurrence));
         if (Operation.Find(trigger.Spec.Workflow) is { } operation)
         {
             var inputs = InputsOf(operation, trigger.Spec, occurrence);
-            var request =
-                new OperationRequest(operation.Id, cluster, inputs, key, caller) { IsUnconfirmed = true };
+            var request = new OperationRequest(operation.Id, cluster, inputs, key, caller)
+            {
+                IsUnconfirmed = true,
+                Firing = occurrence is null ? null : FiringOf(occurrence),
+            };
             return await Get<IOperations>().StartAsync(request, cancellationToken);
         }
 
@@ -106,6 +108,37 @@ internal sealed class TriggerStarter(IServiceProvider services, ClusterChecks ch
         {
             return new(null, busy.Message);
         }
+    }
+
+    public async Task<string> SkipAsync(
+        ClusterTrigger trigger, Occurrence occurrence, string reason, CancellationToken cancellationToken)
+    {
+        var (name, cluster) = (trigger.Spec.Workflow, trigger.Plan.Name);
+        var workflow = Operation.Find(name)?.Id ?? (await FindAsync(name, cancellationToken)).DefinitionId;
+        var request = new StartRequest(workflow)
+        {
+            IsSkipped = true,
+            CorrelationId = cluster,
+            IdempotencyKey = KeyOf(trigger, occurrence),
+            Input = RunInput.Of(cluster).Values,
+        };
+        request.Input[ScheduleFiring.InputKey] = FiringOf(occurrence) with { SkippedBecause = reason };
+
+        var runtime = Get<IWorkflowRuntime>();
+        return await audit.AroundStartAsync(
+            CallerOf(trigger), $"Skip '{name}'", cluster, () => runtime.StartAsync(request, cancellationToken));
+    }
+
+    private static string CallerOf(ClusterTrigger trigger) => $"{RunStarters.Trigger} {trigger.Id}";
+
+    private string KeyOf(ClusterTrigger trigger, Occurrence? occurrence) =>
+        $"{CallerOf(trigger)} {occurrence?.At ?? audit.Now:O} {occurrence?.Finding}";
+
+    /// <summary>A finding has no time at which it is due.</summary>
+    private ScheduleFiring FiringOf(Occurrence occurrence)
+    {
+        var now = audit.Now;
+        return new(occurrence.At, now, IsLate: occurrence.Finding is null && now - occurrence.At > ScheduleFiring.Grace);
     }
 
     private static string PathOf(int index, ConfigurationFault fault) =>
@@ -136,7 +169,7 @@ internal sealed class TriggerStarter(IServiceProvider services, ClusterChecks ch
         var input = RuntimeJson.Deserialize<Dictionary<string, object?>>(values.ToJsonString())!;
         input[UsersRuns.UnconfirmedKey] = true;
         if (occurrence is not null)
-            input[ScheduleFiring.InputKey] = new ScheduleFiring(occurrence.At, audit.Now, IsLate: false);
+            input[ScheduleFiring.InputKey] = FiringOf(occurrence);
 
         return new(workflow.DefinitionId)
         {

@@ -17,6 +17,8 @@ internal static class RunDetailText
         var subject = run.Cluster is null ? workflow : $"{workflow} of '{run.Cluster}'";
         var cloud = CloudName.Suffix(run.Cloud);
         Console.WriteLine(Printable.Line($"run {run.Id}: {subject}, {run.StatusText}, started {run.StartedAt:u}{cloud}"));
+        if (run.Delay is { } delay)
+            Console.WriteLine(Printable.Line(delay));
         foreach (var step in detail.Steps)
             Write(step, [.. detail.Open]);
 

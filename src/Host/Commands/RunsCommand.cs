@@ -20,12 +20,17 @@ internal static class RunsCommand
     private static readonly Option<bool> All = CommonOptions.Of<bool>("--all", null, "Also list scheduled runs that had nothing to do.");
     private static readonly Option<string> Cluster = CommonOptions.Of<string>("--cluster", "NAME", "Only runs of this cluster.");
     private static readonly Option<string> Status = CommonOptions.Of<string>("--status", "STATUS",
-        "Only runs with this status: running, suspended, paused, succeeded, failed or cancelled.",
-        only: ["running", "under-way", "suspended", "paused", "succeeded", "failed", "cancelled"]);
+        "Only runs with this status: running, suspended, paused, succeeded, failed, cancelled or skipped.",
+        only: ["running", "under-way", "suspended", "paused", "succeeded", "failed", "cancelled", "skipped"]);
+    private static readonly Option<string> Since = CommonOptions.Of<string>("--since", "TIME",
+        $"Only runs that started then or later: {PastTime.Examples}, in UTC or with an offset.");
+    private static readonly Option<string> Until = CommonOptions.Of<string>("--until", "TIME", "Only runs that started before this time.");
+    private static readonly Option<string> StartedBy = CommonOptions.Of<string>("--started-by", "NAME",
+        "Only runs that this user, key or trigger started. 'schedule' selects all scheduled runs.");
 
     public static Command Create()
     {
-        Option[] filters = [Cluster, Status, Search, All, CommonOptions.Server];
+        Option[] filters = [Cluster, Status, Since, Until, StartedBy, Search, All, CommonOptions.Server];
         var command = CommonOptions.Create("runs", "List runs, or show, retry, pause or cancel one.", filters);
         command.Subcommands.Add(CommonOptions.Create("list", $"List the newest {Shown} runs.", filters).Asking(ListAsync));
         command.Subcommands.Add(Show());
@@ -94,6 +99,9 @@ internal static class RunsCommand
         var query = QueryString.Create("pageSize", $"{Shown}")
             .Add("cluster", parsed.GetValue(Cluster) ?? "")
             .Add("status", status == "running" ? "under-way" : status ?? "")
+            .Add("since", parsed.GetValue(Since) ?? "")
+            .Add("until", parsed.GetValue(Until) ?? "")
+            .Add("startedBy", parsed.GetValue(StartedBy) ?? "")
             .Add("search", parsed.GetValue(Search) ?? "")
             .Add("all", parsed.GetValue(All) ? "true" : "false");
         var runs = (await host.GetAsync<RunList>($"api/runs{query}", cancellationToken)).Runs;
@@ -117,7 +125,7 @@ internal static class RunsCommand
             Output.PrintTable(["ID", "WORKFLOW", "CLUSTER", "STATUS", "STARTED", "TOOK", "CLOUD"], runs.Select(run => new[]
             {
                 run.Id[..Math.Min(ShortId, run.Id.Length)], run.Workflow ?? run.Definition, run.Cluster ?? "", run.StatusText,
-                $"{run.StartedAt:MM-dd HH:mm}",
+                run.IsLate ? $"{run.StartedAt:MM-dd HH:mm} (late)" : $"{run.StartedAt:MM-dd HH:mm}",
                 run.FinishedAt is { } finished ? $"{(finished - run.StartedAt).TotalSeconds:0.0} s" : "",
                 CloudName.Label(run.Cloud),
             }));

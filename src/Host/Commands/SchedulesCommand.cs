@@ -65,7 +65,9 @@ internal static class SchedulesCommand
     }
 
     private static string[] Row(ScheduleLine schedule) =>
-        [NameOf(schedule), schedule.When, schedule.Last?.StatusText ?? "none", Next(schedule)];
+        [NameOf(schedule), schedule.When, Result(schedule.Last), Next(schedule)];
+
+    private static string Result(RunLine? run) => run is { IsLate: true } ? $"{run.StatusText} (late)" : run?.StatusText ?? "none";
 
     /// <summary>The id of a user's workflow is a random number. The subcommands take its name too.</summary>
     private static string NameOf(ScheduleLine schedule) =>

@@ -172,6 +172,8 @@ internal static class HostServices
         .AddSingleton<BackupHistory>()
         .AddSingleton<RunClouds>()
         .AddSingleton<ScheduleBoard>()
+        .AddSingleton<RunStarters>()
+        .AddSingleton<RunLists>()
         .AddSingleton<SpecTriggers>()
         .AddSingleton<ITriggerStarter, TriggerStarter>()
         .AddSingleton<ApprovalDesk>()

@@ -9,7 +9,6 @@ internal static class PageServices
     public static IServiceCollection AddConsole(this IServiceCollection services) => services
         .AddSingleton<StudioPackage>()
         .AddSingleton<NamedRuns>()
-        .AddSingleton<RunStarters>()
         .AddSingleton<RunsWithWork>()
         .AddSingleton<RunVerdicts>()
         .AddSingleton<OwnWorkflows>()

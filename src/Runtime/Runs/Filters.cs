@@ -37,6 +37,9 @@ public sealed record InstanceFilter
 
     public bool? IsPaused { get; init; }
 
+    /// <summary>Whether the run only records a skipped time of a schedule.</summary>
+    public bool? IsSkipped { get; init; }
+
     /// <summary>With <see cref="RootsOnly"/>, the open incidents of dispatched runs count too.</summary>
     public bool? HasIncidents { get; init; }
 
@@ -132,6 +135,7 @@ internal static class InstanceSelection
         if (filter.SubStatuses.Count > 0) rows = rows.Where(row => filter.SubStatuses.Contains(row.SubStatus));
         if (filter.IsPaused is { } isPaused)
             rows = rows.Where(row => row.IsPaused == isPaused && row.SubStatus != WorkflowSubStatus.Interrupted);
+        if (filter.IsSkipped is { } isSkipped) rows = Skipped(context, rows, isSkipped);
         if (filter.HasIncidents is { } hasIncidents) rows = WithIncidents(context, rows, hasIncidents, filter);
         if (filter.ParentInstanceId is { } parent) rows = rows.Where(row => row.ParentInstanceId == parent);
         if (filter.RootInstanceId is { } root) rows = rows.Where(row => row.RootInstanceId == root);
@@ -177,6 +181,10 @@ internal static class InstanceSelection
         definitions.Count == 0
             ? rows.Where(row => row.ParentActivityInstanceId == null)
             : rows.Where(row => row.ParentActivityInstanceId == null || definitions.Contains(row.DefinitionId));
+
+    private static IQueryable<InstanceRow> Skipped(RuntimeDbContext context, IQueryable<InstanceRow> rows, bool isSkipped) =>
+        rows.Where(row => isSkipped == (row.SubStatus == WorkflowSubStatus.Cancelled && context.Parts.Any(
+            part => part.InstanceId == row.Id && part.Key == PartKeys.Input && part.Json.Contains(SkippedRun.Mark))));
 
     private static IQueryable<InstanceRow> Correlated(IQueryable<InstanceRow> rows, string id, IReadOnlyCollection<string> definitions) =>
         definitions.Count == 0

@@ -84,6 +84,9 @@ public sealed record StartRequest(string DefinitionId)
 
     public string? TriggerActivityId { get; init; }
 
+    /// <summary>Only records a skipped time of a schedule. The run is stored as cancelled, and executes nothing.</summary>
+    public bool IsSkipped { get; init; }
+
     /// <summary>
     /// Throws <see cref="AlreadyRunningException"/> if an unfinished run of these definitions has the same correlation id.
     /// </summary>

@@ -1,3 +1,4 @@
+using Masterplan.Runtime.Activities.Scheduling;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Json;
@@ -8,6 +9,7 @@ namespace Masterplan.Runtime.Runs;
 internal sealed class WorkflowInstances(RuntimeStore store) : IWorkflowInstances
 {
     private const int DeleteBatch = 200;
+    private const int ReadBatch = 500;
     private static readonly string[] PerInstance = ["InstanceParts", "Bookmarks", "WorkItems", "Journal", "ActivityExecutions",
         "Incidents"];
 
@@ -51,6 +53,23 @@ internal sealed class WorkflowInstances(RuntimeStore store) : IWorkflowInstances
         var rows = await InstanceSelection.OrderBy(context.Instances.AsNoTracking().Where(row => ids.Contains(row.Id)), filter)
             .ToListAsync(cancellationToken);
         return new Page<WorkflowInstance>(rows.ConvertAll(row => row.ToInstance()), total);
+    }
+
+    public async Task<IReadOnlyList<WorkflowInstance>> WithFiringsAsync(
+        IReadOnlyList<WorkflowInstance> runs, CancellationToken cancellationToken)
+    {
+        const string Mark = $"\"{ScheduleFiring.InputKey}\":{{";
+        await using var context = store.Read();
+        var inputs = new Dictionary<string, Dictionary<string, object?>>(StringComparer.Ordinal);
+        foreach (var ids in runs.Where(run => run.ParentInstanceId is null).Select(run => run.Id).Chunk(ReadBatch))
+        {
+            var parts = context.Parts.AsNoTracking()
+                .Where(part => ids.Contains(part.InstanceId) && part.Key == PartKeys.Input && part.Json.Contains(Mark));
+            foreach (var part in await parts.ToListAsync(cancellationToken))
+                inputs[part.InstanceId] = RuntimeJson.Deserialize<Dictionary<string, object?>>(part.Json)!;
+        }
+
+        return [.. runs.Select(run => inputs.TryGetValue(run.Id, out var input) ? run with { Input = input } : run)];
     }
 
     public Task<bool> TagAsync(string instanceId, string tag)
@@ -203,6 +222,9 @@ public interface IWorkflowInstances
     Task<WorkflowInstance> GetAsync(string instanceId, CancellationToken cancellationToken = default);
 
     Task<Page<WorkflowInstance>> ListAsync(InstanceFilter filter, CancellationToken cancellationToken = default);
+
+    /// <summary>Adds their inputs to those runs of a list that a schedule has started. See <see cref="ScheduleFiring.Of"/>.</summary>
+    Task<IReadOnlyList<WorkflowInstance>> WithFiringsAsync(IReadOnlyList<WorkflowInstance> runs, CancellationToken cancellationToken);
 
     /// <summary>False if the run has the tag already. Its workflow cannot see or change tags.</summary>
     Task<bool> TagAsync(string instanceId, string tag);

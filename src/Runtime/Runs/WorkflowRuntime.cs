@@ -94,6 +94,9 @@ internal sealed partial class WorkflowRuntime(
         var input = request.Input.ToDictionary(pair => pair.Key, pair => Values.Plain(pair.Value));
         var created = Enumerable.Range(0, count).Select(_ => InstanceFactory.Create(RowOf(request, definition), input)).ToList();
         var started = await store.WriteAsync(session => created.ConvertAll(instance => Start(session, request, activation, instance)));
+        if (request.IsSkipped)
+            return started;
+
         foreach (var instance in created.Where(instance => started.Contains(instance.Row.Id)))
             events.Publish(RunEvent.OfInstance(instance.Row, "WorkflowStarted", instance.Row.CreatedAt));
         foreach (var id in started)
@@ -130,6 +133,12 @@ internal sealed partial class WorkflowRuntime(
 
         if (session.IsRepeat && session.Scalar("SELECT Id FROM Instances WHERE Id=@p0", created.Row.Id) is string started)
             return started;
+        if (request.IsSkipped)
+        {
+            SkippedRun.Add(session, created);
+            return created.Row.Id;
+        }
+
         if (request.CorrelationId is { } correlationId && request.ExclusiveWith.Count > 0)
         {
             session.Exclude($"activation of {correlationId}");

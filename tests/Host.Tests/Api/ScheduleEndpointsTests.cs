@@ -50,6 +50,21 @@ public sealed class ScheduleEndpointsTests
         ((bool)(await FindAsync(server, "report:noon"))["isPaused"]!).ShouldBeTrue();
     }
 
+    [Theory]
+    [InlineData("Elsa.Cron")]
+    [InlineData("Elsa.Timer")]
+    [InlineData("Elsa.StartAt")]
+    public async Task The_designer_gives_new_steps_a_deadline_and_shows_none_for_existing_ones(string type)
+    {
+        await using var server = await TestServer.StartAsync();
+
+        using var answer = await server.SendAsync(HttpMethod.Get, $"/elsa/api/descriptors/activities/{type}", token: await server.TokenAsync(AccessRole.Viewer));
+
+        var descriptor = JsonNode.Parse(await answer.Content.ReadAsStringAsync(Token))!;
+        $"{descriptor["constructionProperties"]!["StartingDeadline"]!["expression"]!["value"]}".ShouldBe("1h");
+        descriptor["inputs"]!.AsArray().Single(input => $"{input!["name"]}" == "StartingDeadline")!["defaultValue"].ShouldBeNull();
+    }
+
     private static JsonObject Cron(string id) => EndpointFlow.Activity("Elsa.Cron", id,
         ("cronExpression", EndpointFlow.Literal("0 3 * * *")), ("customProperties", new JsonObject { ["canStartWorkflow"] = true }));
 

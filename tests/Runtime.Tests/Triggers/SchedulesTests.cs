@@ -87,6 +87,97 @@ public sealed class SchedulesTests
         Directory.Delete(folder, recursive: true);
     }
 
+    /// <summary>The schedule is due at 13:00 and then hourly, and may start 15 minutes late. Times are minutes after noon.</summary>
+    [Theory]
+    [InlineData("Elsa.Cron", 75, "60 started")]
+    [InlineData("Elsa.Cron", 76, "60 skipped")]
+    [InlineData("Elsa.Cron", 315, "60 skipped, 300 started")]
+    [InlineData("Elsa.Cron", 316, "60 skipped")]
+    [InlineData("Elsa.Timer", 75, "60 started")]
+    [InlineData("Elsa.Timer", 315, "60 skipped, 300 started")]
+    [InlineData("Elsa.Timer", 316, "60 skipped")]
+    [InlineData("Elsa.StartAt", 75, "60 started")]
+    [InlineData("Elsa.StartAt", 76, "60 skipped")]
+    public async Task After_an_outage_only_a_time_within_the_deadline_starts(string type, int back, string expected)
+    {
+        var time = new CountingTime(Noon);
+        await using var runtime = await TestRuntime.StartAsync(time);
+        var rule = type switch
+        {
+            "Elsa.Cron" => ("cronExpression", Literal("0 * * * *")),
+            "Elsa.Timer" => ("interval", Literal("1h")),
+            _ => ("dateTime", Literal("2026-11-25T13:00:00Z")),
+        };
+        await PublishAsync(runtime, "hourly", Start(Activity(type, "T", rule, ("startingDeadline", Literal("15m")))));
+
+        time.Advance(TimeSpan.FromMinutes(back));
+        await FiredAsync(runtime);
+
+        var results = new List<string>();
+        foreach (var run in (await RunsAsync(runtime)).OrderBy(run => Firing(run).DueAt))
+        {
+            var ended = await runtime.WaitAsync(run.Id);
+            var isSkipped = Firing(run).SkippedBecause is not null;
+            ended.SubStatus.ShouldBe(isSkipped ? WorkflowSubStatus.Cancelled : WorkflowSubStatus.Finished);
+            ended.FinishedAt.ShouldNotBeNull();
+            results.Add($"{(Firing(run).DueAt - Noon).TotalMinutes} {(isSkipped ? "skipped" : "started")}");
+        }
+
+        string.Join(", ", results).ShouldBe(expected);
+        runtime.Lines.Length.ShouldBe(results.Count(result => result.EndsWith("started", StringComparison.Ordinal)));
+        DateTimeOffset? next = type == "Elsa.StartAt" ? null : Noon.AddHours((back / 60) + 1);
+        (await TriggersAsync(runtime)).ShouldHaveSingleItem().DueAt.ShouldBe(next);
+    }
+
+    [Fact]
+    public async Task A_new_deadline_keeps_the_due_time()
+    {
+        var time = new CountingTime(Noon);
+        await using var runtime = await TestRuntime.StartAsync(time, works: false);
+        await PublishAsync(runtime, "hourly", Cron("0 * * * *"));
+        time.Advance(TimeSpan.FromHours(2));
+
+        await PublishAsync(runtime, "hourly", WithDeadline(Cron("0 * * * *"), Literal("15m")));
+
+        (await TriggersAsync(runtime)).ShouldHaveSingleItem().DueAt.ShouldBe(Noon.AddHours(1));
+    }
+
+    [Fact]
+    public async Task One_skipped_run_stands_for_the_times_beside_an_active_singleton()
+    {
+        var time = new CountingTime(Noon);
+        await using var runtime = await TestRuntime.StartAsync(time);
+        var wait = Activity("Elsa.Delay", "W", ("timeSpan", Literal("1d")));
+        var definition = Definition("slow", Chart([WithDeadline(Cron("0 * * * *"), Literal("15m")), wait], "T->W"));
+        definition["options"] = new JsonObject { ["activationStrategyType"] = "SingletonStrategy" };
+        await runtime.Definitions.ImportAsync(definition.ToJsonString(), TestContext.Current.CancellationToken);
+
+        for (var hour = 0; hour < 4; hour++)
+        {
+            time.Advance(TimeSpan.FromHours(1));
+            await FiredAsync(runtime);
+        }
+
+        var runs = await RunsAsync(runtime);
+        runs.Select(run => Firing(run).SkippedBecause).ShouldBe([$"Run {runs[^1].Id} was still active.", null]);
+    }
+
+    [Theory]
+    [InlineData("soon", "is not a TimeSpan")]
+    [InlineData("0s", "no run could start")]
+    [InlineData("999ms", "no run could start")]
+    [InlineData("-00:10:00", "no run could start")]
+    public async Task A_wrong_deadline_is_refused_and_schedules_nothing(string deadline, string message)
+    {
+        await using var runtime = await TestRuntime.StartAsync(works: false);
+
+        var refusal = await Should.ThrowAsync<DefinitionException>(
+            () => PublishAsync(runtime, "bad", WithDeadline(Cron("0 * * * *"), Literal(deadline))));
+
+        refusal.Faults.ShouldHaveSingleItem().ToString().ShouldMatch($@"root\.activities\[0\].*{message}");
+        (await TriggersAsync(runtime)).ShouldBeEmpty();
+    }
+
     [Fact]
     public async Task New_version_with_the_same_schedule_loses_nothing_that_was_missed()
     {
@@ -238,6 +329,12 @@ public sealed class SchedulesTests
     }
 
     private static JsonObject Cron(string expression, string? zone = null) => Start(Activity("Elsa.Cron", "T", ("cronExpression", Literal(expression)), ("timeZone", Literal(zone))));
+
+    private static JsonObject WithDeadline(JsonObject trigger, JsonNode deadline)
+    {
+        trigger["startingDeadline"] = deadline;
+        return trigger;
+    }
 
     private static JsonObject Scheduled(string id, JsonObject trigger, string text = "hello") => Definition(id, Chart([trigger, Write("W", text)], "T->W"));
 

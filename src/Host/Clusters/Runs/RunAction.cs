@@ -38,7 +38,7 @@ internal sealed record RunAction(string Name, string Label, string Summary, Func
     /// <summary>The run is over, so the runtime has no part in it.</summary>
     public static RunAction Dismiss { get; } = new(
         "dismiss", "Dismiss", "Stops asking for attention for a cluster's failed or cancelled run.",
-        run => run is { Status: "failed" or "cancelled", Cluster: not null }, ActAsync: null);
+        run => run is { Status: "failed" or "cancelled", Cluster: not null, SkippedBecause: null }, ActAsync: null);
 
     public static IReadOnlyList<RunAction> All { get; } =
     [

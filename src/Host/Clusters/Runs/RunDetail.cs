@@ -53,6 +53,8 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
                 return null;
             if (Missed is not null)
                 return Missed;
+            if (Run.SkippedBecause is not null)
+                return Run.Delay;
             if (Run.IsTimedOut)
                 return Incidents.Last(IsTimeLimit).Message;
 

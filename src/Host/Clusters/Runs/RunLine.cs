@@ -1,6 +1,7 @@
 using Masterplan.Activities.Records;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Setup;
+using Masterplan.Runtime.Activities.Scheduling;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Runs;
@@ -39,9 +40,34 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
     /// <summary>The run has not begun, and waits for its turn.</summary>
     public bool IsQueued { get; init; }
 
+    /// <summary>When its schedule was due. Null unless the run started late or was skipped.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? DueAt { get; init; }
+
+    /// <summary>Why a schedule has skipped this run. Such a run is cancelled, and has executed no step.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? SkippedBecause { get; init; }
+
+    /// <summary>A user, a key, a trigger or a schedule. Only the list of runs knows it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? StartedBy { get; init; }
+
+    [JsonIgnore]
+    public bool IsLate => this is { DueAt: not null, SkippedBecause: null, IsIdle: false };
+
+    /// <summary>A sentence about a run that started late or was skipped.</summary>
+    [JsonIgnore]
+    public string? Delay => this switch
+    {
+        { SkippedBecause: { } reason } => $"This run was due {DueAt?.UtcDateTime:yyyy-MM-dd HH:mm} UTC, and was skipped. {reason}",
+        { IsLate: true } => $"This run was due {DueAt?.UtcDateTime:yyyy-MM-dd HH:mm} UTC, and started late.",
+        _ => null,
+    };
+
     [JsonIgnore]
     public string StatusText => this switch
     {
+        { SkippedBecause: not null } => "skipped",
         { IsIdle: true } => "nothing to do",
         { IsTimedOut: true } => "timed out",
         { IsQueued: true, IsPaused: false } => "queued",
@@ -59,17 +85,18 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
 
     public RunLine At(HostSetup host) => Status == UnderWay && host.IsIdle ? this with { Status = Interrupted } : this;
 
-    public static RunLine Of(WorkflowInstance run, int incidents) => new(
-        run.Id,
-        run.DefinitionId,
-        ClusterOf(run),
-        StatusOf(run, incidents),
-        incidents,
-        run.CreatedAt,
-        run.FinishedAt)
+    public static RunLine Of(WorkflowInstance run, int incidents)
     {
-        Cloud = CloudName.OfRunName(run.Name),
-    };
+        var firing = ScheduleFiring.Of(run);
+        var skippedBecause = run.SubStatus == WorkflowSubStatus.Cancelled ? firing?.SkippedBecause : null;
+        var isLate = firing is { IsLate: true } && firing.StartedAt - firing.DueAt > ScheduleFiring.Grace;
+        return new(run.Id, run.DefinitionId, ClusterOf(run), StatusOf(run, incidents), incidents, run.CreatedAt, run.FinishedAt)
+        {
+            Cloud = CloudName.OfRunName(run.Name),
+            DueAt = isLate || skippedBecause is not null ? firing!.DueAt : null,
+            SkippedBecause = skippedBecause,
+        };
+    }
 
     /// <summary>The run that stands for a cluster where only one is named.</summary>
     public static RunLine? Primary(IEnumerable<RunLine> runs) =>
@@ -101,24 +128,24 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
         return isCorrelated ? run.CorrelationId : run.Tags[0];
     }
 
-    /// <summary>Leaves out runs that notify webhooks, unless the filter names their workflow.</summary>
+    /// <summary>Leaves out child runs, and runs that notify webhooks unless the filter names their workflow.</summary>
+    public static InstanceFilter Listed(InstanceFilter filter) => filter with
+    {
+        RootsOnly = true,
+        ExceptDefinitionId = filter.DefinitionId is null ? WorkflowIds.Webhook : null,
+    };
+
     public static async Task<Page<RunLine>> ListAsync(
         IWorkflowInstances instances, InstanceFilter filter, CancellationToken cancellationToken)
     {
-        var runs = await instances.ListAsync(
-            filter with
-            {
-                RootsOnly = true,
-                ExceptDefinitionId = filter.DefinitionId is null ? WorkflowIds.Webhook : null,
-            },
-            cancellationToken);
+        var runs = await instances.ListAsync(Listed(filter), cancellationToken);
         if (runs.Items.Count == 0)
             return new([], runs.TotalCount);
         var open = (await instances.OpenIncidentsAsync(cancellationToken))
             .ToLookup(incident => incident.RootInstanceId, StringComparer.Ordinal);
         var idle = await IdleAsync(instances, runs.Items, cancellationToken);
         var lines = new List<RunLine>();
-        foreach (var run in runs.Items)
+        foreach (var run in await instances.WithFiringsAsync(runs.Items, cancellationToken))
         {
             var incidents = run is { IsRoot: false, FinishedAt: null }
                 ? (await instances.IncidentsAsync(run.Id, cancellationToken: cancellationToken)).Count

@@ -25,7 +25,7 @@ internal sealed class ScheduleBoard(
         var ofSpecs = await triggers.ListAsync(cancellationToken);
         var ids = schedules
             .Select(schedule => schedule.LastRun)
-            .Concat(ofSpecs.Select(trigger => trigger.State.LastRun))
+            .Concat(ofSpecs.Select(trigger => trigger.State.LastSkipped ?? trigger.State.LastRun))
             .OfType<string>()
             .ToList();
         var runs = ids.Count == 0
@@ -155,6 +155,8 @@ internal sealed class ScheduleBoard(
         Last = schedule.LastRun is null ? null : runs.GetValueOrDefault(schedule.LastRun),
         NextAt = schedule.PausedAt is null ? schedule.DueAt : null,
         PausedAt = schedule.PausedAt,
+        StartingDeadline = schedule.StartingDeadline,
+        After = schedule.After,
         IsServed = host.FiresSchedules,
     };
 
@@ -170,9 +172,11 @@ internal sealed class ScheduleBoard(
             Cluster = trigger.Plan.Name,
             Finding = trigger.Spec.Finding.Length > 0 ? trigger.Spec.Finding : null,
             Problem = state.Problem,
-            Last = runs.GetValueOrDefault(state.LastRun ?? ""),
+            Last = runs.GetValueOrDefault(state.LastSkipped ?? state.LastRun ?? ""),
             NextAt = state.PausedAt is null ? state.FindDue()?.At ?? state.NextAt : null,
             PausedAt = state.PausedAt,
+            StartingDeadline = trigger.Spec.StartingDeadline(),
+            After = time => trigger.Spec.NextAfter(time, trigger.Plan.Spec.Maintenance.TimeZone),
             IsServed = host.FiresSchedules,
         };
     }
@@ -259,6 +263,13 @@ internal sealed record ScheduleLine
 
     /// <summary>Null if it is paused or will not be due again.</summary>
     public DateTimeOffset? NextAt { get; init; }
+
+    /// <summary>Gives the time that follows one of its times.</summary>
+    [JsonIgnore]
+    internal Func<DateTimeOffset, DateTimeOffset?> After { get; init; } = _ => null;
+
+    /// <summary>How late a run may start. Null allows any delay.</summary>
+    public TimeSpan? StartingDeadline { get; init; }
 
     public DateTimeOffset? PausedAt { get; init; }
 

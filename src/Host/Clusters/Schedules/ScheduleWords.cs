@@ -28,12 +28,19 @@ internal static partial class ScheduleWords
         _ => null,
     };
 
-    private static string Every(TimeSpan interval)
+    /// <summary>In the largest unit that needs no fraction, as in "90 minutes".</summary>
+    public static string Length(TimeSpan interval)
     {
         (double Count, string Unit)[] units =
             [(interval.TotalDays, "day"), (interval.TotalHours, "hour"), (interval.TotalMinutes, "minute")];
         var (count, unit) = units.FirstOrDefault(one => double.IsInteger(one.Count), (Count: interval.TotalSeconds, Unit: "second"));
-        return count == 1 ? $"Every {unit}" : $"Every {count} {unit}s";
+        return count == 1 ? $"1 {unit}" : $"{count} {unit}s";
+    }
+
+    private static string Every(TimeSpan interval)
+    {
+        var length = Length(interval);
+        return length is ['1', ' ', .. var unit] ? $"Every {unit}" : $"Every {length}";
     }
 
     /// <summary>Only a step that divides the whole range gives equal intervals.</summary>

@@ -5,6 +5,7 @@ using Masterplan.Host.Access;
 using Masterplan.Host.Clusters.Claims;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Clusters.Runs;
+using Masterplan.Runtime.Activities.Scheduling;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
@@ -94,6 +95,8 @@ internal sealed class WorkflowOperations(
             input.Values[UsersRuns.UnconfirmedKey] = true;
         if (request.AcceptedLosses is { } accepted)
             input.Values[LossApprovals.ConsentKey] = accepted;
+        if (request.Firing is { } firing)
+            input.Values[ScheduleFiring.InputKey] = firing;
 
         var start = new StartRequest(request.Operation)
         {

@@ -5,6 +5,7 @@ using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Clusters.Claims;
 using Masterplan.Host.Clusters.Operations;
+using Masterplan.Runtime.Activities.Scheduling;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Runs;
@@ -31,6 +32,9 @@ internal interface ITriggerStarter
     /// <summary>An occurrence starts one run, however often it is passed. A person passes none.</summary>
     Task<OperationStart> StartAsync(
         ClusterTrigger trigger, Occurrence? occurrence, CancellationToken cancellationToken);
+
+    /// <summary>Stores a skipped run for the occurrence. If the occurrence has a run already, returns that one.</summary>
+    Task<string> SkipAsync(ClusterTrigger trigger, Occurrence occurrence, string reason, CancellationToken cancellationToken);
 }
 
 /// <summary>
@@ -113,7 +117,7 @@ internal sealed class SpecTriggers(
         if (start.Run is not { } run)
             throw new ConfigurationException($"The trigger '{trigger.Id}'", "", start.Obstacle);
 
-        await ChangeAsync(trigger, state => state with { LastRun = run, Problem = null }, cancellationToken);
+        await ChangeAsync(trigger, state => state with { LastRun = run, LastSkipped = null, Problem = null }, cancellationToken);
         return run;
     }
 
@@ -134,7 +138,9 @@ internal sealed class SpecTriggers(
         foreach (var (trigger, occurrence) in due)
         {
             var workflow = trigger.Spec.Workflow;
-            if (!started.Contains(workflow) && await TryStartAsync(trigger, occurrence, cancellationToken))
+            if (ScheduleFiring.FindMissedDeadline(occurrence.At, clock.GetUtcNow(), trigger.Spec.StartingDeadline()) is { } missed)
+                await SkipAsync(trigger, occurrence, missed, cancellationToken);
+            else if (!started.Contains(workflow) && await TryStartAsync(trigger, occurrence, cancellationToken))
                 started.Add(workflow);
         }
     }
@@ -146,10 +152,10 @@ internal sealed class SpecTriggers(
         if (await MustWaitAsync(trigger, token))
             return false;
 
-        if (await FindActiveAsync(trigger, token) is not null)
+        if (await FindActiveAsync(trigger, token) is { } active)
         {
             if (!isFinding)
-                await ChangeAsync(trigger, state => state.Handled(due), token);
+                await PassAsync(trigger, due, ScheduleFiring.DescribeOverlap(active.Id), token);
             return false;
         }
 
@@ -170,10 +176,49 @@ internal sealed class SpecTriggers(
         }
         catch (MasterplanException refusal) when (!refusal.IsTransient)
         {
-            await ReportAsync(trigger, refusal.Message, token);
-            await ChangeAsync(trigger, state => state.Handled(due), token);
+            await RefuseAsync(trigger, due, refusal, token);
             return false;
         }
+    }
+
+    /// <summary>One skipped run stands for all times that pass beside the same active run.</summary>
+    private Task PassAsync(ClusterTrigger trigger, Occurrence due, string reason, CancellationToken token)
+    {
+        if (trigger.Spec.StartingDeadline() is not null && trigger.State.LastSkipped is null)
+            return SkipAsync(trigger, due, reason, token);
+
+        return ChangeAsync(trigger, state => state.Handled(due) with { Problem = DescribeSkip(due, reason) }, token);
+    }
+
+    private async Task SkipAsync(ClusterTrigger trigger, Occurrence due, string reason, CancellationToken token)
+    {
+        try
+        {
+            var run = await starter.SkipAsync(trigger, due, reason, token);
+
+            // The host may have crashed after it had started this run in time.
+            if (ScheduleFiring.Of(await instances.GetAsync(run, token))?.SkippedBecause is null)
+            {
+                await ChangeAsync(trigger, state => state.Started(due, run, clock.GetUtcNow()), token);
+                return;
+            }
+
+            await ReportAsync(trigger, DescribeSkip(due, reason), token);
+            await ChangeAsync(trigger, state => state.Handled(due) with { LastSkipped = run }, token);
+        }
+        catch (MasterplanException refusal) when (!refusal.IsTransient)
+        {
+            await RefuseAsync(trigger, due, refusal, token);
+        }
+    }
+
+    private static string DescribeSkip(Occurrence due, string reason) =>
+        $"The run of {due.At.UtcDateTime:yyyy-MM-dd HH:mm} UTC was skipped. {reason}";
+
+    private async Task RefuseAsync(ClusterTrigger trigger, Occurrence due, MasterplanException refusal, CancellationToken token)
+    {
+        await ReportAsync(trigger, refusal.Message, token);
+        await ChangeAsync(trigger, state => state.Handled(due), token);
     }
 
     /// <summary>The steps of a user's workflow wait in a freeze by themselves.</summary>

@@ -20,6 +20,9 @@ internal sealed record TriggerState
 
     public string? LastRun { get; init; }
 
+    /// <summary>The record of a skipped time, unless a run has started since.</summary>
+    public string? LastSkipped { get; init; }
+
     /// <summary>Why the last occurrence has started no run.</summary>
     public string? Problem { get; init; }
 
@@ -73,7 +76,7 @@ internal sealed record TriggerState
         if (occurrence.Finding is not null && LastRun != run)
             starts.Add(now);
 
-        return Handled(occurrence) with { Starts = starts, LastRun = run, Problem = null };
+        return Handled(occurrence) with { Starts = starts, LastRun = run, LastSkipped = null, Problem = null };
     }
 }
 

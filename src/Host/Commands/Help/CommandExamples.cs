@@ -18,6 +18,7 @@ internal static class CommandExamples
         upgrade prod --to v1.37.1 --soak 2d
         runs --cluster prod
         runs list --status suspended
+        runs list --since 12h --started-by schedule
         runs show 3f2a
         runs retry 3f2a
         runs retry-alike 3f2a

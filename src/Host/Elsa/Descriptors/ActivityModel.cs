@@ -1,4 +1,5 @@
 using Masterplan.Host.Elsa.Requests;
+using Masterplan.Runtime.Activities.Scheduling;
 using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Host.Elsa.Descriptors;
@@ -81,7 +82,14 @@ internal static class ActivityModel
         : new(descriptor.Inputs
             .Where(input => input is { IsWrapped: true, DefaultValue: bool flag }
                 && input.Of(sample) is Input { Expression: { Type: "Literal", Value: bool own } } && own != flag)
-            .Select(input => KeyValuePair.Create(input.Name, (JsonNode?)Literal(input, input.DefaultValue!))));
+            .Select(input => KeyValuePair.Create(input.Name, (JsonNode?)Literal(input, input.DefaultValue!)))
+            .Concat(OfNewSchedule(descriptor, sample)));
+
+    /// <summary>It is no default of the input, because the designer would show that for existing steps, which have no limit.</summary>
+    private static IEnumerable<KeyValuePair<string, JsonNode?>> OfNewSchedule(ActivityDescriptor descriptor, Activity sample) =>
+        from input in descriptor.Inputs
+        where sample is ScheduledTrigger && input.Name == nameof(ScheduledTrigger.StartingDeadline)
+        select KeyValuePair.Create(input.Name, (JsonNode?)Literal(input, "1h"));
 
     public static JsonObject Literal(InputDescriptor input, object value)
     {

@@ -1,6 +1,7 @@
 using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
 using Masterplan.Host.Access;
+using Masterplan.Host.Api;
 using Masterplan.Host.Clusters.Approvals;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Clusters.Runs;

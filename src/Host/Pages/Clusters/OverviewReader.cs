@@ -60,7 +60,7 @@ internal sealed class OverviewReader(ClusterWatch watch, IWorkflowInstances inst
     {
         if (cluster.Runs.Count > 0)
             return await names.NameAsync(cluster.Run ?? cluster.Runs[0], cancellationToken);
-        var filter = new InstanceFilter { CorrelationIdOrTag = cluster.Cluster, RootsOnly = true, Take = 1 };
+        var filter = new InstanceFilter { CorrelationIdOrTag = cluster.Cluster, RootsOnly = true, IsSkipped = false, Take = 1 };
         var latest = await instances.ListAsync(filter, cancellationToken);
         return latest.Items is [var run] ? await names.NameAsync(run, cancellationToken) : null;
     }

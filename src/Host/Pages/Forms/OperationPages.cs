@@ -9,7 +9,6 @@ using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Clusters.Plans;
 using Masterplan.Host.Clusters.Steering;
 using Masterplan.Host.Pages.Clusters;
-using Masterplan.Host.Pages.Runs;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Runs;
 

@@ -35,6 +35,7 @@ public sealed record Status(Tone Tone, string Text)
         { IsIdle: true } => Idle(run.StatusText),
         { Status: "succeeded" } => Good("succeeded"),
         { Status: "failed" } => Bad(run.StatusText),
+        { SkippedBecause: not null } => Warn(run.StatusText),
         { Status: "cancelled" } => Idle("cancelled"),
         { IsPaused: true } => Warn("paused"),
         { IsQueued: true } => Pending(run.StatusText),

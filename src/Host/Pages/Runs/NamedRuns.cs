@@ -18,6 +18,14 @@ public sealed record NamedRun(string Id, string Workflow, string? Cluster, Statu
     /// <summary>Whether it works on every cluster that is due, as a shipped schedule's run does.</summary>
     public bool ServesAll { get; init; }
 
+    public bool IsLate { get; init; }
+
+    /// <summary>A sentence about a run that started late or was skipped.</summary>
+    public string? Delay { get; init; }
+
+    /// <summary>Null if it is not known, or was not asked for.</summary>
+    public string? StartedBy { get; init; }
+
     public string Path => $"/runs/{Id}";
 
     public string Took(DateTimeOffset now) => Words.Took((FinishedAt ?? now) - StartedAt);
@@ -34,6 +42,9 @@ internal sealed class NamedRuns(WorkflowNames workflows, IWorkflowInstances inst
         {
             FinishedAt = run.FinishedAt,
             Cloud = run.Cloud,
+            IsLate = run.IsLate,
+            Delay = run.Delay,
+            StartedBy = run.StartedBy,
             ServesAll = cluster is null && RunLine.ServesAll(run.Definition),
         };
     }
@@ -46,9 +57,10 @@ internal sealed class NamedRuns(WorkflowNames workflows, IWorkflowInstances inst
         return named;
     }
 
-    /// <summary>Counts the run's open incidents, which a list of instances lacks.</summary>
+    /// <summary>Reads the run's open incidents and its due time, which a list of instances lacks.</summary>
     public async Task<NamedRun> NameAsync(WorkflowInstance run, CancellationToken cancellationToken)
     {
+        run = (await instances.WithFiringsAsync([run], cancellationToken))[0];
         var incidents = run.FinishedAt is null ? await instances.IncidentsAsync(run.Id, cancellationToken: cancellationToken) : [];
         return await NameAsync(RunLine.Of(run, incidents.Count), cancellationToken);
     }

@@ -1,19 +1,20 @@
+using Masterplan.Activities.Steps;
 using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Host.Elsa.Requests;
-using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Pages.Runs;
 
 internal sealed record RunListView(RunListQuery Query, IReadOnlyList<NamedRun> Runs, long Total, IReadOnlyList<string> WorkflowUpdates,
-    DateTimeOffset Now);
-
-internal sealed class RunListReader(
-    IWorkflowInstances instances, ShippedWorkflows shipped, RunClouds clouds, NamedRuns names,
-    TimeProvider clock, WorkflowNames workflows)
+    DateTimeOffset Now)
 {
-    /// <summary>Null for an invalid query.</summary>
+    /// <summary>Of the times that a person has typed into the filter.</summary>
+    public IReadOnlyList<ConfigurationFault> Faults { get; init; } = [];
+}
+
+internal sealed class RunListReader(RunLists lists, ShippedWorkflows shipped, NamedRuns names, TimeProvider clock)
+{
+    /// <summary>Null for a query that the page's form cannot produce.</summary>
     public LivePage? Find(HttpRequest request)
     {
         var query = new RunListQuery
@@ -22,13 +23,16 @@ internal sealed class RunListReader(
             Cluster = request.Text("cluster"),
             Definition = request.Text("definition"),
             Status = request.Text("status"),
+            Since = request.Text("since"),
+            Until = request.Text("until"),
+            StartedBy = request.Text("startedBy"),
             Search = request.Text("search"),
             All = request.Text("all"),
         };
         try
         {
-            var filter = query.Filter;
-            return new(token => ReadAsync(query, filter, token), LivePage.ChangesARun);
+            (query with { Since = null, Until = null }).FilterAt(clock.GetUtcNow());
+            return new(token => ReadAsync(query, token), LivePage.ChangesARun);
         }
         catch (RequestRefusedException)
         {
@@ -36,10 +40,18 @@ internal sealed class RunListReader(
         }
     }
 
-    private async Task<View?> ReadAsync(RunListQuery query, InstanceFilter filter, CancellationToken cancellationToken)
+    private async Task<View?> ReadAsync(RunListQuery query, CancellationToken cancellationToken)
     {
-        var page = await RunLine.ListAsync(instances, await workflows.WidenAsync(filter, cancellationToken), cancellationToken);
-        var runs = await names.NameAsync(await clouds.CompleteAsync(page.Items, cancellationToken), cancellationToken);
-        return View.Of<RunListPage>(new RunListView(query, runs, page.TotalCount, await shipped.OfferedAsync(), clock.GetUtcNow()));
+        var empty = new RunListView(query, [], 0, await shipped.OfferedAsync(), clock.GetUtcNow());
+        try
+        {
+            var page = await lists.ReadAsync(query, cancellationToken);
+            var runs = await names.NameAsync(page.Items, cancellationToken);
+            return View.Of<RunListPage>(empty with { Runs = runs, Total = page.TotalCount });
+        }
+        catch (ConfigurationException refusal)
+        {
+            return View.Of<RunListPage>(empty with { Faults = refusal.Faults });
+        }
     }
 }

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Records;
+using Masterplan.Host.Api;
 using Masterplan.Host.Clusters.Approvals;
 using Masterplan.Host.Clusters.Claims;
 using Masterplan.Host.Clusters.Runbooks;

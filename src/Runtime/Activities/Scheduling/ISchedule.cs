@@ -1,4 +1,5 @@
 using Cronos;
+using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Json;
 
 namespace Masterplan.Runtime.Activities.Scheduling;
@@ -6,6 +7,10 @@ namespace Masterplan.Runtime.Activities.Scheduling;
 internal sealed record TimerStimulus(TimeSpan Interval) : ISchedule
 {
     public static readonly TimeSpan Shortest = TimeSpan.FromSeconds(1);
+
+    public TimeSpan? StartingDeadline { get; init; }
+
+    object IKeyedStimulus.Key => this with { StartingDeadline = null };
 
     public DateTimeOffset? First(DateTimeOffset now) => now + Interval;
 
@@ -21,6 +26,10 @@ internal sealed record TimerStimulus(TimeSpan Interval) : ISchedule
 internal sealed record CronStimulus(string CronExpression, string? TimeZone) : ISchedule
 {
     private const int FieldsWithSeconds = 6;
+
+    public TimeSpan? StartingDeadline { get; init; }
+
+    object IKeyedStimulus.Key => this with { StartingDeadline = null };
 
     public DateTimeOffset? First(DateTimeOffset now) => Parse(CronExpression).GetNextOccurrence(now, Zone(TimeZone));
 
@@ -54,23 +63,25 @@ internal sealed record CronStimulus(string CronExpression, string? TimeZone) : I
     }
 }
 
-internal interface ISchedule
+/// <summary>The deadline is no part of the key, so that a new deadline keeps the due time.</summary>
+internal interface ISchedule : IKeyedStimulus
 {
+    /// <summary>How late a run may start. Null allows any delay.</summary>
+    TimeSpan? StartingDeadline { get; }
+
     DateTimeOffset? First(DateTimeOffset now);
 
     /// <summary>The next time after <c>due</c> and <c>now</c>, or null.</summary>
     DateTimeOffset? Next(DateTimeOffset due, DateTimeOffset now);
 }
 
-/// <summary>The input of runs that a schedule starts. A run is late if no host was running when it was due.</summary>
-public sealed record ScheduleFiring(DateTimeOffset DueAt, DateTimeOffset StartedAt, bool IsLate)
-{
-    public const string InputKey = "Schedule";
-}
-
 /// <summary>A time that has passed when the definition is published never fires.</summary>
 internal sealed record StartAtStimulus(DateTimeOffset DateTime) : ISchedule
 {
+    public TimeSpan? StartingDeadline { get; init; }
+
+    object IKeyedStimulus.Key => this with { StartingDeadline = null };
+
     public DateTimeOffset? First(DateTimeOffset now) => DateTime > now ? DateTime : null;
 
     public DateTimeOffset? Next(DateTimeOffset due, DateTimeOffset now) => null;

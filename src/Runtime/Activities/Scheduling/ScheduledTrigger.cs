@@ -6,6 +6,12 @@ namespace Masterplan.Runtime.Activities.Scheduling;
 
 public abstract class ScheduledTrigger : Activity, ITrigger, IReadsDefinition
 {
+    private static readonly TimeSpan ShortestDeadline = TimeSpan.FromSeconds(1);
+
+    [Input(DisplayName = "Starting deadline", Order = 1,
+        Description = "How late this trigger may start a run, as in 30m or 2h. A later run is skipped. Empty: no limit.")]
+    public Input<TimeSpan?> StartingDeadline { get; set; } = new(new Expression("Literal", null));
+
     void IReadsDefinition.Read(JsonObject json, string path, ActivityBuilder builder)
     {
         foreach (var (input, check) in LiteralChecks())
@@ -27,6 +33,18 @@ public abstract class ScheduledTrigger : Activity, ITrigger, IReadsDefinition
     private protected virtual IEnumerable<(string Input, Action Check)> LiteralChecks() => [];
 
     private protected abstract IDueStimulus? Wait(ActivityExecutionContext context);
+
+    private protected TimeSpan? DeadlineOf(ActivityExecutionContext context)
+    {
+        var deadline = context.Get(StartingDeadline);
+        if (deadline < ShortestDeadline)
+        {
+            throw new FormatException(
+                $"The starting deadline is {deadline}, so no run could start. Write a time such as 30m, or leave it empty for no limit.");
+        }
+
+        return deadline;
+    }
 
     protected override async ValueTask ExecuteAsync(ActivityExecutionContext context)
     {
@@ -67,7 +85,7 @@ public sealed class Cron : ScheduledTrigger
     public Input<string?> TimeZone { get; set; } = new(new Expression("Literal", null));
 
     private protected override ISchedule Schedule(ActivityExecutionContext context) =>
-        new CronStimulus(context.Get(CronExpression) ?? "", context.Get(TimeZone));
+        new CronStimulus(context.Get(CronExpression) ?? "", context.Get(TimeZone)) { StartingDeadline = DeadlineOf(context) };
 
     private protected override IEnumerable<(string Input, Action Check)> LiteralChecks()
     {
@@ -103,7 +121,7 @@ public sealed class Timer : ScheduledTrigger
         if (interval < TimerStimulus.Shortest)
             throw new FormatException(
                 $"The interval is {interval}, but a timer that starts workflows needs at least {TimerStimulus.Shortest}.");
-        return new TimerStimulus(interval);
+        return new TimerStimulus(interval) { StartingDeadline = DeadlineOf(context) };
     }
 
     private protected override IDueStimulus Wait(ActivityExecutionContext context) =>
@@ -118,7 +136,8 @@ public sealed class StartAt : ScheduledTrigger
     [Input(Description = "The time, in UTC unless it has an offset.")]
     public Input<DateTimeOffset> DateTime { get; set; } = default!;
 
-    private protected override ISchedule Schedule(ActivityExecutionContext context) => new StartAtStimulus(context.Get(DateTime));
+    private protected override ISchedule Schedule(ActivityExecutionContext context) =>
+        new StartAtStimulus(context.Get(DateTime)) { StartingDeadline = DeadlineOf(context) };
 
     private protected override IDueStimulus? Wait(ActivityExecutionContext context)
     {

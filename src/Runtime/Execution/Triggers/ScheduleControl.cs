@@ -26,6 +26,14 @@ public sealed record WorkflowSchedule(string DefinitionId, string VersionId, str
     public DateTimeOffset? PausedAt { get; init; }
 
     public string? LastRun { get; init; }
+
+    /// <summary>How late a run may start. Null allows any delay.</summary>
+    public TimeSpan? StartingDeadline => Times?.StartingDeadline;
+
+    internal ISchedule? Times { get; init; }
+
+    /// <summary>The time that follows one of the schedule's times. Null after the last one.</summary>
+    public DateTimeOffset? After(DateTimeOffset due) => Times?.Next(due, due);
 }
 
 internal sealed class ScheduleControl(RuntimeStore store, TimeProvider time) : IScheduleControl
@@ -73,13 +81,14 @@ internal sealed class ScheduleControl(RuntimeStore store, TimeProvider time) : I
 
     private static WorkflowSchedule Describe(TriggerRow trigger)
     {
-        var rule = Schedules.Read(trigger) switch
+        var times = Schedules.Read(trigger);
+        var rule = times switch
         {
             CronStimulus cron when string.IsNullOrWhiteSpace(cron.TimeZone) => $"{cron.CronExpression} UTC",
             CronStimulus cron => $"{cron.CronExpression} {cron.TimeZone}",
             TimerStimulus timer => $"every {timer.Interval}",
             var once => $"once at {((StartAtStimulus)once).DateTime:u}",
         };
-        return new(trigger.DefinitionId, trigger.DefinitionVersionId, trigger.ActivityId, rule) { DueAt = trigger.DueAt };
+        return new(trigger.DefinitionId, trigger.DefinitionVersionId, trigger.ActivityId, rule) { DueAt = trigger.DueAt, Times = times };
     }
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Masterplan.Runtime.Activities.Scheduling;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
@@ -15,9 +16,6 @@ internal sealed class Schedules(
     public static readonly string[] TriggerNames = ["Elsa.Cron", "Elsa.Timer", "Elsa.StartAt"];
 
     private const int Batch = 250;
-
-    // After a shorter delay, every missed run starts. After a longer one, a single run replaces all of them.
-    private static readonly TimeSpan Grace = TimeSpan.FromMinutes(1);
 
     /// <summary>Returns the next due time. Runs that were due before <c>since</c>, the start of this host, are late.</summary>
     public async Task<DateTimeOffset?> FireAsync(DateTimeOffset since)
@@ -38,39 +36,76 @@ internal sealed class Schedules(
     private async Task FireAsync(TriggerRow trigger, DateTimeOffset now, DateTimeOffset since)
     {
         var due = trigger.DueAt!.Value;
-        var isLate = due < since || now - due > Grace;
-        if (!TryNext(trigger, isLate ? now : due, out var next))
+        var firing = new ScheduleFiring(due, now, IsLate: due < since || now - due > ScheduleFiring.Grace);
+        if (!TryPlan(trigger, firing, out var turn))
             return;
-        var firing = new ScheduleFiring(due, now, isLate);
-        var run = InstanceFactory.Create(
-            trigger,
-            InstanceFactory.Hash($"{trigger.DefinitionId}|{trigger.ActivityId}|{trigger.Hash}|{due.UtcTicks}"),
-            correlationId: null,
-            new Dictionary<string, object?> { [ScheduleFiring.InputKey] = Values.Plain(firing) },
-            now);
-        var (isFired, running) = await store.WriteAsync(session => Fire(session, trigger, next, run));
+
+        var (isFired, running) = await store.WriteAsync(session => Fire(session, turn));
         if (isFired)
-            Notify(trigger, run, firing, running, next);
+            Notify(turn, running);
     }
 
     /// <summary>Does nothing if the trigger has fired, changed or been retracted in the meantime.</summary>
-    private static (bool IsFired, string? Running) Fire(
-        WriteSession session, TriggerRow trigger, DateTimeOffset? next, NewInstance run)
+    private static (bool IsFired, string? Running) Fire(WriteSession session, Turn turn)
     {
-        if (session.Execute("UPDATE Triggers SET DueAt=@p2 WHERE Id=@p0 AND DueAt=@p1", trigger.Id, trigger.DueAt, next) == 0)
+        var trigger = turn.Trigger;
+        if (session.Execute("UPDATE Triggers SET DueAt=@p2 WHERE Id=@p0 AND DueAt=@p1", trigger.Id, trigger.DueAt, turn.Next) == 0)
             return (false, null);
         // The time of a paused schedule passes, so that no missed run starts when it is resumed.
         if (ScheduleControl.IsPaused(session, trigger))
             return (false, null);
+
+        if (turn.Firing.SkippedBecause is not null)
+        {
+            SkippedRun.Add(session, turn.Run);
+            return (true, null);
+        }
+
         if (ActivationRule.FindBlocking(session, trigger.Activation, trigger.DefinitionId, correlationId: null) is { } running)
+        {
+            // The id stays the same for one active run, which may be suspended for weeks.
+            var overlap = turn.Firing with { SkippedBecause = ScheduleFiring.DescribeOverlap(running) };
+            if (turn.HasDeadline)
+                SkippedRun.Add(session, RunOf(trigger, overlap, occasion: running));
             return (true, running);
-        session.Add(CheckpointStatements.Of(run));
-        StartQueue.Enter(session, run);
+        }
+
+        session.Add(CheckpointStatements.Of(turn.Run));
+        StartQueue.Enter(session, turn.Run);
         return (true, null);
     }
 
-    private void Notify(TriggerRow trigger, NewInstance run, ScheduleFiring firing, string? running, DateTimeOffset? next)
+    private static NewInstance RunOf(TriggerRow trigger, ScheduleFiring firing, string occasion) => InstanceFactory.Create(
+        trigger,
+        InstanceFactory.Hash($"{trigger.DefinitionId}|{trigger.ActivityId}|{trigger.Hash}|{occasion}"),
+        correlationId: null,
+        new Dictionary<string, object?> { [ScheduleFiring.InputKey] = Values.Plain(firing) },
+        firing.StartedAt);
+
+    /// <summary>After a skip, a later time that was missed too may still be within the deadline. That time is due next.</summary>
+    private static Turn Plan(TriggerRow trigger, ScheduleFiring firing)
     {
+        var (schedule, due, now) = (Read(trigger), firing.DueAt, firing.StartedAt);
+        var handledUntil = firing.IsLate ? now : due;
+        if (ScheduleFiring.FindMissedDeadline(due, now, schedule.StartingDeadline) is { } reason)
+        {
+            firing = firing with { SkippedBecause = reason };
+            handledUntil = (now - schedule.StartingDeadline!.Value).AddTicks(-1);
+        }
+
+        var run = RunOf(trigger, firing, occasion: $"{due.UtcTicks}");
+        return new(trigger, firing, run, schedule.Next(due, handledUntil), HasDeadline: schedule.StartingDeadline is not null);
+    }
+
+    private void Notify(Turn turn, string? running)
+    {
+        var (trigger, firing, run, next, _) = turn;
+        if (firing.SkippedBecause is { } reason)
+        {
+            log.LogWarning("'{DefinitionId}' was due at {DueAt:u} and is skipped. {Reason}", trigger.DefinitionId, firing.DueAt, reason);
+            return;
+        }
+
         if (running is not null)
         {
             log.LogWarning(
@@ -88,11 +123,11 @@ internal sealed class Schedules(
     }
 
     /// <summary>An invalid schedule, for example in a time zone that was uninstalled, must not stop the others.</summary>
-    private bool TryNext(TriggerRow trigger, DateTimeOffset now, out DateTimeOffset? next)
+    private bool TryPlan(TriggerRow trigger, ScheduleFiring firing, [NotNullWhen(true)] out Turn? turn)
     {
         try
         {
-            next = Read(trigger).Next(trigger.DueAt!.Value, now);
+            turn = Plan(trigger, firing);
             return true;
         }
         catch (FormatException e)
@@ -101,7 +136,7 @@ internal sealed class Schedules(
                 "The schedule of '{DefinitionId}' has stopped: {Message} Fix it, then publish the definition again.", trigger.DefinitionId,
                 e.Message);
             _ = store.WriteAsync(session => session.Execute("UPDATE Triggers SET DueAt=NULL WHERE Id=@p0", trigger.Id));
-            next = null;
+            turn = null;
             return false;
         }
     }
@@ -113,4 +148,6 @@ internal sealed class Schedules(
         "Elsa.StartAt" => RuntimeJson.Deserialize<StartAtStimulus>(trigger.Payload!)!,
         _ => throw new FormatException($"'{trigger.Name}' is not a schedule."),
     };
+
+    private sealed record Turn(TriggerRow Trigger, ScheduleFiring Firing, NewInstance Run, DateTimeOffset? Next, bool HasDeadline);
 }

@@ -18,6 +18,11 @@ public sealed class TriggerTests
     [InlineData("cron: '0 0 3 * * *'", "cron")]
     [InlineData("cron: '0 3 30 2 *'", "cron")]
     [InlineData("cron: '@daily', perDay: 1", "perDay")]
+    [InlineData("cron: '@daily', startingDeadlineMinutes: soon", "startingDeadlineMinutes")]
+    [InlineData("cron: '@daily', startingDeadlineMinutes: 90s", "startingDeadlineMinutes")]
+    [InlineData("cron: '@daily', startingDeadlineMinutes: -1", "startingDeadlineMinutes")]
+    [InlineData("cron: '@daily', startingDeadlineMinutes: 527041", "startingDeadlineMinutes")]
+    [InlineData("finding: disk, startingDeadlineMinutes: 5", "startingDeadlineMinutes")]
     [InlineData("finding: presure", "finding")]
     [InlineData("finding: pressure/NODE", "finding")]
     [InlineData("finding: disk, perDay: 0", "perDay")]
@@ -30,6 +35,15 @@ public sealed class TriggerTests
         var refusal = Should.Throw<ConfigurationException>(() => ClusterSpecReader.Read(yaml, "demo"));
 
         refusal.Faults.ShouldHaveSingleItem().Path.ShouldBe($"triggers[0].{path}");
+    }
+
+    [Fact]
+    public void A_trigger_without_a_deadline_keeps_the_text_that_open_approvals_have_hashed()
+    {
+        var spec = ClusterSpecReader.Read("triggers: [{name: a, workflow: b, cron: '@daily'}]", "demo");
+
+        SpecField.AllOf(spec).Single(field => field.Key == "triggers").Text
+            .ShouldBe("""[{"Name":"a","Workflow":"b","Cron":"@daily","Finding":"","PerDay":3,"Inputs":{}}]""");
     }
 
     [Fact]

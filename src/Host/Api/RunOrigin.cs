@@ -2,7 +2,7 @@ using Masterplan.Activities.Records;
 using Masterplan.Host.Access;
 using Masterplan.Host.Setup;
 
-namespace Masterplan.Host.Pages.Runs;
+namespace Masterplan.Host.Api;
 
 /// <summary>Who started a run, and why. Each is null if it is not known.</summary>
 internal sealed record RunOrigin(string? Who, string? Why)
