@@ -38,6 +38,22 @@ public sealed class ConfirmationTests
         await stage.ShouldBeEmptyAsync();
     }
 
+    [Fact]
+    public async Task A_schedule_shows_its_plan_in_a_terminal_and_asks_as_its_operation_does()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        var spec = stage.Spec(more: "triggers: [{name: end, workflow: cluster-teardown, cron: '0 0 1 1 *'}]");
+        (await stage.RunAsync("bootstrap", "demo", "--spec", spec)).ShouldSucceed();
+
+        var refused = (await AnswerAsync(stage, "schedules run end@demo", "y")).ShouldExitWith(14).Output;
+        refused.ShouldMatch("(?s)Lost for good:.*Type 'demo' to continue");
+        await stage.ShouldBeAsPlannedAsync();
+
+        (await AnswerAsync(stage, "schedules run end@demo", "demo")).ShouldSucceed();
+        await stage.ShouldBeEmptyAsync();
+    }
+
     private static Task<Ended> AnswerAsync(Stage stage, string command, string answer) =>
         stage.BashAsync($"echo '{answer}' | TERM=dumb script --quiet --return --command './masterplan {command}' /dev/null");
 }

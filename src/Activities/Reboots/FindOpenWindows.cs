@@ -26,14 +26,15 @@ public sealed class FindOpenWindows : FindClusters
         {
             // The run reports a node that does not answer. Stopping at the first one keeps a silent cluster from delaying the others.
             var survey = await NodeSurvey.TakeAsync(scope, [node]);
-            if (survey.NeedReboot.Count > 0)
+            if (survey.NeedReboot.Count > 0 && !IsPreview(context))
                 await AwaitedReboot.NoteAsync(scope, node.Name);
 
             if (survey is { Away.Count: > 0 } or { NeedReboot.Count: > 0 })
                 return true;
         }
 
-        await AwaitedReboot.NoteAsync(scope, node: null);
+        if (!IsPreview(context))
+            await AwaitedReboot.NoteAsync(scope, node: null);
         return false;
     }
 }

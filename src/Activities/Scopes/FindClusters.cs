@@ -5,8 +5,10 @@ using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Records;
 
-public abstract class FindClusters : DurableActivity
+public abstract class FindClusters : DurableActivity, IPreviewed
 {
+    private const string PreviewProperty = "IsPreview";
+
     [Output(DisplayName = "Clusters", Description = "The clusters' names.")]
     public Output<ICollection<string>> Clusters { get; set; } = default!;
 
@@ -22,6 +24,15 @@ public abstract class FindClusters : DurableActivity
         ClusterPlan plan,
         DateTimeOffset now,
         CancellationToken cancellationToken);
+
+    /// <summary>In a plan, the search stores nothing.</summary>
+    private protected static bool IsPreview(ActivityExecutionContext context) => context.GetProperty<bool>(PreviewProperty);
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        scope.Context.SetProperty(PreviewProperty, true);
+        return AttemptAsync(scope.Context, scope.CancellationToken);
+    }
 
     protected override async Task<Progress> AttemptAsync(
         ActivityExecutionContext context, CancellationToken cancellationToken)
@@ -45,7 +56,8 @@ public abstract class FindClusters : DurableActivity
 
                 // Without its secrets, each firing would leave another suspended run behind.
                 context.GetRequiredService<ClusterSecrets>().CheckReadable(cluster.Name);
-                await new ClusterScope(context, plan, cancellationToken).CheckRecordsAsync();
+                if (!IsPreview(context))
+                    await new ClusterScope(context, plan, cancellationToken).CheckRecordsAsync();
                 due.Add(cluster.Name);
             }
             catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, cancellationToken))

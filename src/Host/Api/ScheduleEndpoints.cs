@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using Masterplan.Activities.Scopes;
 using Masterplan.Host.Access;
 using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Clusters.Schedules;
@@ -16,6 +18,9 @@ internal static class ScheduleEndpoints
         api.MapPost("/schedules/{id}/resume", ResumeAsync)
             .Audited("Resume a schedule", AccessRole.Operator)
             .Answers<ScheduleLine>("Lets a paused schedule start runs again, from its next time.", 400, 404);
+        api.MapPost("/schedules/{id}/dry-run", (string id, SchedulePlans plans, CancellationToken token) => plans.ReadAsync(id, token))
+            .Audited("Plan a schedule", AccessRole.Operator)
+            .Answers<SchedulePlan>("What a run of the schedule would do now. Changes nothing.", 400, 404);
         api.MapPost("/schedules/{id}/run", RunAsync)
             .Audited("Run a schedule now", AccessRole.Operator)
             .WithSummary("Starts a run as the schedule does, even if it is paused. Its next time stays.")
@@ -29,9 +34,14 @@ internal static class ScheduleEndpoints
     private static Task<ScheduleLine> ResumeAsync(string id, ScheduleBoard board, CancellationToken cancellationToken) =>
         board.SetPausedAsync(id, isPaused: false, cancellationToken);
 
-    private static async Task<IResult> RunAsync(string id, HttpContext context, ScheduleBoard board)
+    private static async Task<IResult> RunAsync(
+        string id,
+        [Description("The field of this name in the plan that a person has confirmed.")] string? acceptedLosses,
+        HttpContext context,
+        ScheduleBoard board)
     {
-        var run = await board.RunNowAsync(id, context.RequestAborted);
+        var accepted = string.IsNullOrEmpty(acceptedLosses) ? null : LossConsent.Parse(acceptedLosses);
+        var run = await board.RunNowAsync(id, accepted, context.RequestAborted);
         context.Concerns(null, run);
         var links = RunLinks.Of(run);
         return Results.Accepted(links.Run, new StartedRun(run, links));

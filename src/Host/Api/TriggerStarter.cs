@@ -1,5 +1,6 @@
 using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Access;
@@ -74,7 +75,7 @@ internal sealed class TriggerStarter(IServiceProvider services, ClusterChecks ch
     }
 
     public async Task<OperationStart> StartAsync(
-        ClusterTrigger trigger, Occurrence? occurrence, CancellationToken cancellationToken)
+        ClusterTrigger trigger, Occurrence? occurrence, LossConsent? accepted, CancellationToken cancellationToken)
     {
         var (cluster, caller, key) = (trigger.Plan.Name, CallerOf(trigger), KeyOf(trigger, occurrence));
         if (Operation.Find(trigger.Spec.Workflow) is { } operation)
@@ -82,7 +83,8 @@ internal sealed class TriggerStarter(IServiceProvider services, ClusterChecks ch
             var inputs = InputsOf(operation, trigger.Spec, occurrence);
             var request = new OperationRequest(operation.Id, cluster, inputs, key, caller)
             {
-                IsUnconfirmed = true,
+                IsUnconfirmed = accepted is null,
+                AcceptedLosses = accepted?.ToString(),
                 Firing = occurrence is null ? null : FiringOf(occurrence),
             };
             return await Get<IOperations>().StartAsync(request, cancellationToken);
@@ -91,6 +93,11 @@ internal sealed class TriggerStarter(IServiceProvider services, ClusterChecks ch
         await checks.UsableAsync(cluster, cancellationToken);
 
         var start = await PrepareAsync(trigger.Spec, cluster, occurrence, cancellationToken);
+        if (accepted is null)
+            start.Input[UsersRuns.UnconfirmedKey] = true;
+        else
+            start.Input[LossApprovals.ConsentKey] = $"{accepted}";
+
         var what = $"Start '{trigger.Spec.Workflow}'";
         if (occurrence?.Finding is { } finding)
             what += $" for the finding '{finding}'";
@@ -110,12 +117,33 @@ internal sealed class TriggerStarter(IServiceProvider services, ClusterChecks ch
         }
     }
 
+    /// <summary>The plan of a start by a person, for each cluster that it concerns.</summary>
+    public async Task<List<RunPreview>> PlanAsync(ClusterTrigger trigger, CancellationToken cancellationToken)
+    {
+        var (cluster, previews) = (trigger.Plan.Name, Get<RunPreviews>());
+        if (Operation.Find(trigger.Spec.Workflow) is { } operation)
+        {
+            var declared = await Get<WorkflowWalk>().InputsOfAsync(operation, cancellationToken);
+            var input = RunInputReader.Read(operation, declared, InputsOf(operation, trigger.Spec, occurrence: null), cluster);
+            await Get<ClusterRuns>().CheckAloneAsync(operation, input, isAdmin: false, cancellationToken);
+            return [await previews.ReadAsync(operation, input, cancellationToken)];
+        }
+
+        await checks.UsableAsync(cluster, cancellationToken);
+        var start = await PrepareAsync(trigger.Spec, cluster, occurrence: null, cancellationToken);
+        var own = await previews.ReadAsync(start, cancellationToken);
+        return [own, .. own.OtherClusters];
+    }
+
+    /// <summary>The id of the trigger's workflow.</summary>
+    public async Task<string> WorkflowOfAsync(TriggerSpec trigger, CancellationToken cancellationToken) =>
+        Operation.Find(trigger.Workflow)?.Id ?? (await FindAsync(trigger.Workflow, cancellationToken)).DefinitionId;
+
     public async Task<string> SkipAsync(
         ClusterTrigger trigger, Occurrence occurrence, string reason, CancellationToken cancellationToken)
     {
         var (name, cluster) = (trigger.Spec.Workflow, trigger.Plan.Name);
-        var workflow = Operation.Find(name)?.Id ?? (await FindAsync(name, cancellationToken)).DefinitionId;
-        var request = new StartRequest(workflow)
+        var request = new StartRequest(await WorkflowOfAsync(trigger.Spec, cancellationToken))
         {
             IsSkipped = true,
             CorrelationId = cluster,
@@ -167,7 +195,6 @@ internal sealed class TriggerStarter(IServiceProvider services, ClusterChecks ch
         var declared = OwnInputs.Of(workflow).Select(input => $"{input["name"]}");
         var values = OwnInputs.Read(workflow, cluster, TextsOf(trigger, occurrence, declared));
         var input = RuntimeJson.Deserialize<Dictionary<string, object?>>(values.ToJsonString())!;
-        input[UsersRuns.UnconfirmedKey] = true;
         if (occurrence is not null)
             input[ScheduleFiring.InputKey] = FiringOf(occurrence);
 

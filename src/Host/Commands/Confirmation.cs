@@ -15,7 +15,7 @@ internal sealed class Confirmation(HostClient host, ParseResult parsed, Operatio
 
     private string Cluster => input.Cluster;
 
-    private bool MayAsk => !parsed.GetValue(CommonOptions.Yes) && !parsed.GetValue(CommonOptions.Json) && Question.HasTerminal;
+    private bool MayAsk => Question.MayAsk(parsed);
 
     public async Task<bool> IsGivenAsync(CancellationToken cancellationToken)
     {
@@ -139,6 +139,9 @@ internal sealed record Question(IReadOnlyList<string> Lines)
     public string? Name { get; init; }
 
     private static TextWriter Terminal => Console.IsErrorRedirected ? Console.Out : Console.Error;
+
+    public static bool MayAsk(ParseResult parsed) =>
+        !parsed.GetValue(CommonOptions.Yes) && !parsed.GetValue(CommonOptions.Json) && HasTerminal;
 
     /// <summary>Null at the end of the input.</summary>
     public static async Task<string?> ReadAsync(string prompt, CancellationToken cancellationToken)

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Api;
+using Masterplan.Host.Clusters.Plans;
 using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Clusters.Schedules;
 using Masterplan.Host.Setup;
@@ -22,7 +23,10 @@ internal static class SchedulesCommand
         CommonOptions.Create("list", Listing, CommonOptions.Server).Asking(ListAsync),
         Steering("pause", "Start no runs until it is resumed. Active runs continue."),
         Steering("resume", "Start runs again, from the next time."),
-        CommonOptions.Create("run", "Start a run now, as the schedule does, and follow it.", Name).WithRehearsal().Running(RunAsync),
+        CommonOptions.Create(
+                "run", "Start a run now, as the schedule does, and follow it. In a terminal, it shows the plan and asks.",
+                Name, CommonOptions.Yes, DryRun.Option, CommonOptions.Verbose)
+            .WithRehearsal().Running(RunAsync),
     }.Asking(ListAsync);
 
     private static Command Steering(string action, string description) =>
@@ -37,9 +41,67 @@ internal static class SchedulesCommand
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
+        if (parsed.GetValue(DryRun.Option))
+            return await PrintPlanAsync(parsed, cancellationToken);
+
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Works, CloudNeed.Always, cancellationToken);
-        var started = await host.PostAsync<StartedRun>(PathOf(parsed, "run"), new { }, cancellationToken);
+        var query = Question.MayAsk(parsed) ? await ConfirmAsync(host, parsed, cancellationToken) : QueryString.Empty;
+        if (query is null)
+            return ExitCodes.Cancelled;
+
+        var started = await host.PostAsync<StartedRun>($"{PathOf(parsed, "run")}{query}", new { }, cancellationToken);
         return await new RunSession(host, parsed).FollowAsync(started.Run, resumed: false, cancellationToken);
+    }
+
+    /// <summary>The query that passes the person's consent. Null after a no.</summary>
+    private static async Task<QueryString?> ConfirmAsync(HostClient host, ParseResult parsed, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var plan = await PlanAsync(host, parsed, cancellationToken);
+            var question = new Question([.. LinesOf(plan, parsed)]) { Name = plan.NameToType };
+            return await question.AskAsync(cancellationToken) ? QueryString.Create("acceptedLosses", plan.AcceptedLosses) : null;
+        }
+        catch (CommandException exception) when (exception.IsUnknownRoute)
+        {
+            var question = new Question(["The server is too old to show the plan."]);
+            return await question.AskAsync(cancellationToken) ? QueryString.Empty : null;
+        }
+    }
+
+    private static async Task<int> PrintPlanAsync(ParseResult parsed, CancellationToken cancellationToken)
+    {
+        await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.Always, cancellationToken);
+        var plan = await PlanAsync(host, parsed, cancellationToken);
+        parsed.Print([plan], () =>
+        {
+            foreach (var line in LinesOf(plan, parsed))
+                Console.WriteLine(Printable.Line(line));
+        });
+        return plan.Plans.Any(one => one.Obstacles.Count > 0) ? ExitCodes.Incomplete : ExitCodes.Success;
+    }
+
+    private static Task<SchedulePlan> PlanAsync(HostClient host, ParseResult parsed, CancellationToken cancellationToken)
+    {
+        host.Patience += RunPreviews.Patience;
+        return host.PostAsync<SchedulePlan>(PathOf(parsed, "dry-run"), new { }, cancellationToken);
+    }
+
+    private static IEnumerable<string> LinesOf(SchedulePlan plan, ParseResult parsed)
+    {
+        yield return $"Plan of the schedule '{plan.Title}'.";
+        if (plan.Plans.Count == 0)
+            yield return SchedulePlan.Nothing;
+
+        foreach (var one in plan.Plans)
+        {
+            yield return $"{SchedulePlan.HeadingOf(one)}{CloudName.Suffix(one.Cloud)}:";
+
+            // The first line sums up the changes of a cluster.
+            var lines = PlanText.Lines(one, parsed.GetValue(CommonOptions.Verbose));
+            foreach (var line in one.Cluster.Length == 0 ? lines.Skip(1) : lines)
+                yield return $"  {line}";
+        }
     }
 
     private static async Task ListAsync(HostClient host, ParseResult parsed, CancellationToken cancellationToken)

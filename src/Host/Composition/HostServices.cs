@@ -171,11 +171,9 @@ internal static class HostServices
         .AddSingleton<KnownSecrets>()
         .AddSingleton<BackupHistory>()
         .AddSingleton<RunClouds>()
-        .AddSingleton<ScheduleBoard>()
+        .AddSchedules()
         .AddSingleton<RunStarters>()
         .AddSingleton<RunLists>()
-        .AddSingleton<SpecTriggers>()
-        .AddSingleton<ITriggerStarter, TriggerStarter>()
         .AddSingleton<ApprovalDesk>()
         .AddSingleton<RunSteering>()
         .AddSingleton<ClusterKubeconfig>()
@@ -189,6 +187,13 @@ internal static class HostServices
         .AddSingleton<UnpublishedWorkflows>(provider => provider.GetRequiredService<ShippedWorkflows>().UnpublishedAsync)
         .AddSingleton<RunDetails>()
         .AddSingleton<RunSummaries>();
+
+    private static IServiceCollection AddSchedules(this IServiceCollection services) => services
+        .AddSingleton<ScheduleBoard>()
+        .AddSingleton<SchedulePlans>()
+        .AddSingleton<SpecTriggers>()
+        .AddSingleton<TriggerStarter>()
+        .AddSingleton<ITriggerStarter>(provider => provider.GetRequiredService<TriggerStarter>());
 
     /// <summary>The host awaits the endpoint before anything that needs it is resolved.</summary>
     private static IServiceCollection AddCloud(this IServiceCollection services, CloudLink? cloud)

@@ -17,6 +17,16 @@ public interface IWorkflowPreviews
         IDictionary<string, object?> input,
         IReadOnlyDictionary<string, JsonObject> unpublished,
         IStepVisitor visitor,
+        CancellationToken cancellationToken) =>
+        WalkAsync(definitionId, triggerActivityId: null, input, unpublished, visitor, cancellationToken);
+
+    /// <summary>Begins at a trigger, as a run that this trigger has started.</summary>
+    Task WalkAsync(
+        string definitionId,
+        string? triggerActivityId,
+        IDictionary<string, object?> input,
+        IReadOnlyDictionary<string, JsonObject> unpublished,
+        IStepVisitor visitor,
         CancellationToken cancellationToken);
 }
 

@@ -1,6 +1,7 @@
 using System.Runtime.ExceptionServices;
 using Masterplan.Runtime.Activities;
 using Masterplan.Runtime.Activities.Http;
+using Masterplan.Runtime.Activities.Scheduling;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Execution;
@@ -101,7 +102,7 @@ internal sealed class PreviewWalk(IServiceProvider services, IStepVisitor visito
 
     private async ValueTask VisitAsync(ActivityExecutionContext context)
     {
-        if (IsFlow(context.Activity))
+        if (IsFlow(context.Activity) || context is { Activity: ScheduledTrigger, IsTriggerOfWorkflow: true })
         {
             await context.Activity.InvokeAsync(context);
             return;

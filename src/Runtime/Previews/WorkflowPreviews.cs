@@ -9,6 +9,7 @@ internal sealed class WorkflowPreviews(IServiceProvider services) : IWorkflowPre
 {
     public async Task WalkAsync(
         string definitionId,
+        string? triggerActivityId,
         IDictionary<string, object?> input,
         IReadOnlyDictionary<string, JsonObject> unpublished,
         IStepVisitor visitor,
@@ -25,6 +26,7 @@ internal sealed class WorkflowPreviews(IServiceProvider services) : IWorkflowPre
             DefinitionVersionId = definition.Id,
             Version = definition.Version,
             RootInstanceId = id,
+            TriggerActivityId = triggerActivityId,
             CreatedAt = services.GetRequiredService<TimeProvider>().GetUtcNow(),
         };
 

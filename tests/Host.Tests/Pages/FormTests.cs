@@ -47,7 +47,7 @@ public sealed class FormTests
         };
         var plan = new OperationPlan(Operation.Of<BootstrapOperation>(), RunInput.Of("demo"), ["An effect."]);
 
-        var groups = new PlanView(new("demo", "Change spec"), new(FormCollection.Empty, isConfirmed: false), plan, preview).Groups;
+        var groups = new PlanView(new("demo", "Change spec"), new(FormCollection.Empty, isConfirmed: false), plan, preview).Table.Groups;
 
         groups.Select(group => group.Title).ShouldBe(["Losses", "Warnings", "Changes"]);
         groups[0].Sentences.ShouldBe(["The disk of demo-worker-1.", "A pod."]);

@@ -1,5 +1,6 @@
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Meetings;
+using Masterplan.Scenarios.WorstDay;
 using static Masterplan.Scenarios.Scheduling.Flows;
 
 namespace Masterplan.Scenarios.Scheduling;
@@ -23,6 +24,31 @@ public sealed class SpecTriggerTests
         (await SchedulesAsync(stage)).ShouldMatch("daily@demo +Daily at 13:00 UTC +succeeded");
         (await stage.RunAsync("teardown", "demo", "--yes")).ShouldSucceed();
         (await SchedulesAsync(stage)).ShouldNotContain("daily@demo");
+    }
+
+    [Fact]
+    public async Task After_an_outage_a_trigger_past_its_deadline_is_skipped_and_the_others_start_late()
+    {
+        await using var stage = await StageAsync("""
+            triggers:
+            - {name: night, workflow: worker-remove, cron: "0 20 * * *", startingDeadlineMinutes: 1h, inputs: {workers: 1}}
+            - {name: morning, workflow: cluster-health, cron: "30 8 * * *", startingDeadlineMinutes: 60}
+            - {name: any, workflow: chore, cron: "0 13 * * *"}
+            """);
+
+        stage.Pass(TimeSpan.FromDays(2));
+        stage.SkipTo(9);
+        await stage.ServeForAsync(minutes: 2);
+
+        var schedules = await SchedulesAsync(stage);
+        schedules.ShouldMatch(@"night@demo .* skipped .*\nmorning@demo .* succeeded \(late\) .*\nany@demo .* succeeded \(late\)");
+        schedules.ShouldContain("20:00 UTC was skipped. It could not start within its starting deadline of 1 h.");
+        var skipped = (await stage.SucceedAsync("runs --status skipped --since 1h --started-by night@demo")).Lines.ShouldHaveSingleItem();
+        $"{skipped["definition"]} {skipped["cluster"]} {skipped["status"]}".ShouldBe("worker-remove demo cancelled");
+        (await stage.RunPlainAsync("runs", "show", skipped["id"])).Output.ShouldContain("20:00 UTC, and was skipped");
+        (await stage.RunPlainAsync("schedules", "run", "night@demo", "--dry-run")).Output.ShouldContain("demo-worker-2 is drained and deleted");
+        using var cloud = stage.Cloud();
+        (await cloud.Instances.ListAsync()).Count.ShouldBe(3);
     }
 
     [Fact]

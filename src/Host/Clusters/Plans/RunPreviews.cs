@@ -8,13 +8,14 @@ using Masterplan.Host.Clusters.Bootstrap;
 using Masterplan.Host.Clusters.Claims;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Setup;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Host.Clusters.Plans;
 
 /// <summary>The one plan of an operation, for a dry run, a confirmation and the console.</summary>
 internal sealed class RunPreviews(
     IServiceProvider services,
-    IWorkflowWalk walk,
+    WorkflowWalk walk,
     ActiveRuns active,
     TimeProvider clock)
 {
@@ -37,7 +38,8 @@ internal sealed class RunPreviews(
         var plan = await scope.PlanAsync();
         var preview = await Preview.OfAsync(services, plan, operation.Footprint, cancellationToken);
         var result = new PreviewResult(preview) { KnownLosses = await operation.LostMachinesAsync(scope) };
-        var found = await WalkAsync(operation.Id, scope, preview, result, mayLose: operation.Consent != Consent.None);
+        var start = new StartRequest(operation.Id) { Input = input.Values };
+        var found = await WalkAsync(start, preview, result, mayLose: operation.Consent != Consent.None, cancellationToken);
         var fields = preview.Stored is { } stored ? SpecChanges.Fields(stored, preview.Plan.Spec) : [];
         var ofSpec = fields.Select(change => $"{change}").ToList();
         var losses = await operation.LossesAsync(scope);
@@ -57,13 +59,19 @@ internal sealed class RunPreviews(
     }
 
     /// <summary>The plan of a user's own workflow.</summary>
-    public async Task<OwnRunPreview> ReadAsync(string workflow, RunInput input, CancellationToken cancellationToken)
+    public Task<OwnRunPreview> ReadAsync(string workflow, RunInput input, CancellationToken cancellationToken) =>
+        ReadAsync(new StartRequest(workflow) { Input = input.Values }, cancellationToken);
+
+    /// <summary>A schedule's run has no cluster of its own. Its plan lists every cluster among the others.</summary>
+    public async Task<OwnRunPreview> ReadAsync(StartRequest start, CancellationToken cancellationToken)
     {
+        var (workflow, input) = (start.DefinitionId, new RunInput(start.Input));
         var scope = new OperationScope(services, input, cancellationToken);
+        var plan = input.Cluster.Length > 0 ? await scope.PlanAsync() : new ClusterPlan(new() { Name = "" });
         var footprint = ClusterWorkflows.FootprintOf(workflow);
-        var preview = await Preview.OfAsync(services, await scope.PlanAsync(), footprint, cancellationToken);
+        var preview = await Preview.OfAsync(services, plan, footprint, cancellationToken);
         preview.Part<OtherClusters>().AreIncluded = true;
-        var found = await WalkAsync(workflow, scope, preview, new(preview), mayLose: false);
+        var found = await WalkAsync(start, preview, new(preview), mayLose: false, cancellationToken);
 
         var request = new RunPreview(input.Cluster)
         {
@@ -90,16 +98,16 @@ internal sealed class RunPreviews(
 
     /// <summary>A broken cluster must not prevent its repair, so a walk that fails gives a part of the plan.</summary>
     private async Task<BootstrapPlan> WalkAsync(
-        string workflow, OperationScope scope, Preview preview, PreviewResult result, bool mayLose)
+        StartRequest start, Preview preview, PreviewResult result, bool mayLose, CancellationToken cancellationToken)
     {
         using var limit = new CancellationTokenSource(Patience, clock);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, scope.CancellationToken);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
-            await walk.WalkAsync(workflow, scope.Input.Values, preview, either.Token);
+            await walk.WalkAsync(start, preview, either.Token);
             return await result.ReadAsync(either.Token);
         }
-        catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, scope.CancellationToken))
+        catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, cancellationToken))
         {
             var why = limit.IsCancellationRequested
                 ? $"No answer came within {Patience.TotalSeconds:0} s."

@@ -19,9 +19,13 @@ internal sealed class WorkflowWalk(IServiceProvider services, UnpublishedWorkflo
     /// <summary>Operations that start each other would be walked without end.</summary>
     private const int MostOperations = 20;
 
-    public async Task WalkAsync(
+    public Task WalkAsync(
         string workflow, IDictionary<string, object?> input, Preview preview, CancellationToken cancellationToken) =>
-        await WalkAsync(workflow, input, await unpublished(), preview, cancellationToken);
+        WalkAsync(new(workflow) { Input = input }, preview, cancellationToken);
+
+    /// <summary>Begins at the request's trigger, if it names one.</summary>
+    public async Task WalkAsync(StartRequest start, Preview preview, CancellationToken cancellationToken) =>
+        await WalkAsync(start, await unpublished(), preview, cancellationToken);
 
     public async Task WalkOperationAsync(
         string operation, JsonObject inputs, Preview preview, CancellationToken cancellationToken)
@@ -50,7 +54,7 @@ internal sealed class WorkflowWalk(IServiceProvider services, UnpublishedWorkflo
                 documents[member.DefinitionId] = pinned.Document;
         }
 
-        await WalkAsync(instance.DefinitionId, RunInput.Of(instance).Values, documents, preview, cancellationToken);
+        await WalkAsync(new(instance.DefinitionId) { Input = RunInput.Of(instance).Values }, documents, preview, cancellationToken);
     }
 
     /// <summary>The inputs that the operation's workflow declares.</summary>
@@ -69,16 +73,15 @@ internal sealed class WorkflowWalk(IServiceProvider services, UnpublishedWorkflo
     }
 
     private async Task WalkAsync(
-        string workflow,
-        IDictionary<string, object?> input,
+        StartRequest start,
         IReadOnlyDictionary<string, JsonObject> documents,
         Preview preview,
         CancellationToken cancellationToken)
     {
         var visitor = new Visitor(preview, new StepPreviews(preview, cancellationToken));
         var previews = services.GetRequiredService<IWorkflowPreviews>();
-        await previews.WalkAsync(workflow, input, documents, visitor, cancellationToken);
-        await services.GetRequiredService<RunEnds>().PreviewAsync(workflow, preview, cancellationToken);
+        await previews.WalkAsync(start.DefinitionId, start.TriggerActivityId, start.Input, documents, visitor, cancellationToken);
+        await services.GetRequiredService<RunEnds>().PreviewAsync(start.DefinitionId, preview, cancellationToken);
     }
 
     private sealed class Nesting

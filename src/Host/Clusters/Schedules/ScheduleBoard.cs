@@ -1,5 +1,7 @@
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Claims;
 using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Clusters.Triggers;
 using Masterplan.Host.Setup;
@@ -56,23 +58,28 @@ internal sealed class ScheduleBoard(
     }
 
     /// <summary>Starts the workflow as its schedule does, even if that is paused. Returns the run's id.</summary>
-    public async Task<string> RunNowAsync(string name, CancellationToken cancellationToken)
+    public async Task<string> RunNowAsync(string name, LossConsent? accepted, CancellationToken cancellationToken)
     {
         if (await FindTriggerAsync(name, cancellationToken) is { } trigger)
         {
             AuditTrail.Describe($"Run the trigger '{name}' now");
-            return await triggers.RunNowAsync(trigger, cancellationToken);
+            return await triggers.RunNowAsync(trigger, accepted, cancellationToken);
         }
 
         var (id, schedule) = await FindAsync(name, cancellationToken);
         AuditTrail.Describe($"Run the schedule {Title(id, schedule)} now");
-        var start = new StartRequest(schedule.DefinitionId)
-        {
-            DefinitionVersionId = schedule.VersionId,
-            TriggerActivityId = schedule.ActivityId,
-        };
+        var start = StartOf(schedule);
+        if (accepted is not null)
+            start.Input[LossApprovals.ConsentKey] = $"{accepted}";
+
         return await runtime.StartAsync(start, cancellationToken);
     }
+
+    public static StartRequest StartOf(WorkflowSchedule schedule) => new(schedule.DefinitionId)
+    {
+        DefinitionVersionId = schedule.VersionId,
+        TriggerActivityId = schedule.ActivityId,
+    };
 
     /// <summary>
     /// The schedule at which a run must enter the workflow, or it would wait for the next time.
@@ -198,11 +205,11 @@ internal sealed class ScheduleBoard(
         return named;
     }
 
-    private async Task<ClusterTrigger?> FindTriggerAsync(string id, CancellationToken cancellationToken) =>
+    public async Task<ClusterTrigger?> FindTriggerAsync(string id, CancellationToken cancellationToken) =>
         (await triggers.ListAsync(cancellationToken)).Find(trigger => trigger.Id == id);
 
     /// <summary>Takes an id, a title, or the name of a workflow that has one schedule.</summary>
-    private async Task<(string Id, WorkflowSchedule Schedule)> FindAsync(string name, CancellationToken cancellationToken)
+    public async Task<(string Id, WorkflowSchedule Schedule)> FindAsync(string name, CancellationToken cancellationToken)
     {
         var all = Named(await WithStepNamesAsync(cancellationToken)).ToList();
         var found = all.FindAll(one => name == one.Schedule.DefinitionId || name == FullId(one.Schedule));

@@ -1,6 +1,7 @@
 using Masterplan.Activities.Claims;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Clusters.Claims;
@@ -29,9 +30,11 @@ internal interface ITriggerStarter
     Task<List<string>> WarningsAsync(
         ClusterSpec spec, ClusterSpec? current, CancellationToken cancellationToken);
 
-    /// <summary>An occurrence starts one run, however often it is passed. A person passes none.</summary>
+    /// <summary>
+    /// An occurrence starts one run, however often it is passed. A person passes none, and may have accepted the losses of a plan.
+    /// </summary>
     Task<OperationStart> StartAsync(
-        ClusterTrigger trigger, Occurrence? occurrence, CancellationToken cancellationToken);
+        ClusterTrigger trigger, Occurrence? occurrence, LossConsent? accepted, CancellationToken cancellationToken);
 
     /// <summary>Stores a skipped run for the occurrence. If the occurrence has a run already, returns that one.</summary>
     Task<string> SkipAsync(ClusterTrigger trigger, Occurrence occurrence, string reason, CancellationToken cancellationToken);
@@ -108,12 +111,12 @@ internal sealed class SpecTriggers(
         return ChangeAsync(trigger, state => state with { PausedAt = since }, cancellationToken);
     }
 
-    public async Task<string> RunNowAsync(ClusterTrigger trigger, CancellationToken cancellationToken)
+    public async Task<string> RunNowAsync(ClusterTrigger trigger, LossConsent? accepted, CancellationToken cancellationToken)
     {
         if (await FindActiveAsync(trigger, cancellationToken) is { DefinitionId: var workflow } active)
             throw new AlreadyRunningException(workflow, trigger.Plan.Name, active.Id, workflow);
 
-        var start = await starter.StartAsync(trigger, occurrence: null, cancellationToken);
+        var start = await starter.StartAsync(trigger, occurrence: null, accepted, cancellationToken);
         if (start.Run is not { } run)
             throw new ConfigurationException($"The trigger '{trigger.Id}'", "", start.Obstacle);
 
@@ -168,7 +171,7 @@ internal sealed class SpecTriggers(
 
         try
         {
-            if (await starter.StartAsync(trigger, due, token) is not { Run: { } run })
+            if (await starter.StartAsync(trigger, due, accepted: null, token) is not { Run: { } run })
                 return false;
 
             await ChangeAsync(trigger, state => state.Started(due, run, now), token);

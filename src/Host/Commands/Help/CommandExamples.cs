@@ -80,6 +80,7 @@ internal static class CommandExamples
         schedules pause drift-check
         schedules resume drift-check
         schedules run drift-check
+        schedules run night@prod --dry-run
         approvals list
         approvals show 9c41
         approvals approve 9c41

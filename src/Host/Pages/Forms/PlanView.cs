@@ -20,6 +20,12 @@ internal sealed record PlanView(FormSubject Subject, FormValues Form, OperationP
 
     public string Consent => $"{LossConsent.Of(Preview.Losses)}";
 
+    public PlanTable Table => new(Preview, Plan.Effects);
+}
+
+/// <summary>The effects are those that the form knows, besides the preview's.</summary>
+internal sealed record PlanTable(RunPreview Preview, IReadOnlyList<string> Effects)
+{
     /// <summary>The worst comes first.</summary>
     public IReadOnlyList<PlanGroup> Groups
     {
@@ -37,7 +43,7 @@ internal sealed record PlanView(FormSubject Subject, FormValues Form, OperationP
                 new("Workloads that are interrupted", Tone.Warn, Forecasts(WorkloadForecast.Interrupted)),
                 new("Workloads that move", null, Forecasts(WorkloadForecast.Moves)),
                 new("Changes of the spec", null, Preview.Changes),
-                new("Changes", null, [.. Plan.Effects, .. Preview.Effects]) { Rows = rows },
+                new("Changes", null, [.. Effects, .. Preview.Effects]) { Rows = rows },
                 new("Differs from the spec, and stays", null, Preview.Drift),
             ];
             return [.. groups.Where(group => group.Sentences.Count + group.Rows.Count > 0)];

@@ -1,7 +1,9 @@
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Access;
 using Masterplan.Host.Api;
 using Masterplan.Host.Clusters.Schedules;
+using Masterplan.Host.Pages.Forms;
 using Masterplan.Host.Pages.Runs;
 using Masterplan.Runtime.Authoring;
 
@@ -11,6 +13,8 @@ internal sealed record SchedulesView(IReadOnlyList<ScheduleRow> Schedules);
 
 /// <summary>The cluster is that of a spec's trigger, or the only one that the steps name.</summary>
 internal sealed record ScheduleRow(ScheduleLine Line, string? Cluster);
+
+internal sealed record RunNowView(SchedulePlan Plan, string? Fault = null);
 
 internal static class SchedulePages
 {
@@ -49,22 +53,37 @@ internal static class SchedulePages
     private static Task<IResult> SetPausedAsync(string id, bool isPaused, HttpContext context) => ActAsync(context, async board =>
     {
         await board.SetPausedAsync(id, isPaused, context.RequestAborted);
-        return Path;
+        return View.SeeOther(Path, context);
     });
 
+    /// <summary>Shows the plan. Only the form below the plan starts the run.</summary>
     private static Task<IResult> RunNowAsync(string id, HttpContext context) => ActAsync(context, async board =>
     {
-        var run = await board.RunNowAsync(id, context.RequestAborted);
+        var (plans, token) = (context.Service<SchedulePlans>(), context.RequestAborted);
+        var form = await OperationPages.ReadAsync(context);
+        if (!form.IsConfirmed)
+        {
+            AuditTrail.Describe($"Show the plan of the schedule '{id}'");
+            return View.Of<RunNowPage>(new RunNowView(await plans.ReadAsync(id, token))).Answer();
+        }
+
+        if (await plans.NameToTypeAsync(id, token) is { } name && form[OperationPages.Name].Trim() != name)
+        {
+            var again = new RunNowView(await plans.ReadAsync(id, token), $"Nothing was started. Type '{name}' to continue.");
+            return View.Of<RunNowPage>(again).Answer(StatusCodes.Status400BadRequest);
+        }
+
+        var run = await board.RunNowAsync(id, LossConsent.Parse(form[PlanView.ConsentField]), token);
+        RunOrigin.Explain(form[OperationPages.Reason]);
         context.Concerns(null, run);
-        return $"/runs/{run}";
+        return View.SeeOther($"/runs/{run}", context);
     });
 
-    /// <summary>The action returns the page to show next.</summary>
-    private static async Task<IResult> ActAsync(HttpContext context, Func<ScheduleBoard, Task<string>> act)
+    private static async Task<IResult> ActAsync(HttpContext context, Func<ScheduleBoard, Task<IResult>> act)
     {
         try
         {
-            return View.SeeOther(await act(context.Service<ScheduleBoard>()), context);
+            return await act(context.Service<ScheduleBoard>());
         }
         catch (Exception exception) when (exception is MasterplanException or AlreadyRunningException)
         {

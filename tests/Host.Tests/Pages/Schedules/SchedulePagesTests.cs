@@ -35,7 +35,7 @@ public sealed class SchedulePagesTests
         await server.SubmitAsync("/schedules/5f1c/resume", AccessRole.Operator);
         (await server.PageAsync("/schedules", AccessRole.Operator)).Text().ShouldContain("02:30 UTC Run now Pause");
 
-        var started = await server.SubmitAsync("/schedules/5f1c/run", AccessRole.Operator);
+        var started = await server.SubmitAsync("/schedules/5f1c/run", AccessRole.Operator, ("start", "yes"));
         (await server.PageAsync(started.Location!)).Text().ShouldMatch("Nightly backup prod .* Started by Operator");
         (await server.SubmitAsync("/schedules/none/run", AccessRole.Operator)).Status.ShouldBe(HttpStatusCode.NotFound);
     }
