@@ -1,6 +1,12 @@
 using System.Text.Json.Nodes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Host.Api;
+using Masterplan.Host.Clusters.Triggers;
 using Masterplan.Host.Simulation;
 using Masterplan.Host.Simulation.Checks;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Scenarios.Simulation;
 
@@ -17,6 +23,18 @@ public sealed class TriggerEventsTests
 
         outcome.Violation.ShouldBeNull(outcome.Told());
         outcome.Told().ShouldContain("The run of own-chore has succeeded.", customMessage: outcome.Told());
+        outcome.Story.Count(line => line.Text.Contains("deadline of 30 min was skipped")).ShouldBe(2, outcome.Told());
+        outcome.Story.Count(line => line.Text.Contains("deadline of 30 min started")).ShouldBe(1, outcome.Told());
+    }
+
+    [Fact]
+    public async Task A_host_that_ignores_a_starting_deadline_is_found()
+    {
+        var setup = Simulating.Setup() with { Plant = services => services.AddSingleton<ITriggerStarter, NeverSkips>() };
+
+        var outcome = await Task.Run(() => Life.PlayAsync(Frozen, setup));
+
+        outcome.Violation.ShouldNotBeNull(outcome.Told()).How.ShouldContain("starting deadline of 30 min started after");
     }
 
     [Fact]
@@ -34,5 +52,21 @@ public sealed class TriggerEventsTests
         var outcome = await Simulating.PlayAsync(Frozen, [chore]);
 
         outcome.Violation.ShouldNotBeNull(outcome.Told()).Promise.ShouldBe(Promise.Calendar, outcome.Told());
+    }
+
+    private sealed class NeverSkips(TriggerStarter real) : ITriggerStarter
+    {
+        public Task CheckAsync(ClusterSpec spec, ClusterSpec? current, CancellationToken cancellationToken) =>
+            real.CheckAsync(spec, current, cancellationToken);
+
+        public Task<List<string>> WarningsAsync(ClusterSpec spec, ClusterSpec? current, CancellationToken cancellationToken) =>
+            real.WarningsAsync(spec, current, cancellationToken);
+
+        public Task<OperationStart> StartAsync(
+            ClusterTrigger trigger, Occurrence? occurrence, LossConsent? accepted, CancellationToken cancellationToken) =>
+            real.StartAsync(trigger, occurrence, accepted, cancellationToken);
+
+        public async Task<string> SkipAsync(ClusterTrigger trigger, Occurrence occurrence, string reason, CancellationToken cancellationToken) =>
+            (await real.StartAsync(trigger, occurrence, accepted: null, cancellationToken)).Run!;
     }
 }

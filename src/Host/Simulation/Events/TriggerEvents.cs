@@ -36,13 +36,15 @@ internal static class TriggerEvents
         var began = scene.Now;
         scene.Agenda.After(Lead, () => CheckAsync(scene, began));
         scene.Agenda.After(Lead + TimeSpan.FromHours(6), () => CheckAsync(scene, began));
+        scene.Agenda.After(Lead + TimeSpan.FromHours(6), () => DeadlineEvents.CheckAsync(scene));
+        var punctual = await DeadlineEvents.AddAsync(scene, began + Lead, spec.Maintenance.TimeZone);
 
         var due = TimeZoneInfo.ConvertTimeBySystemTimeZoneId(began + Lead, spec.Maintenance.TimeZone);
         var chore = new TriggerSpec
         {
             Name = "chore",
             Workflow = Chore,
-            Cron = $"{due.Minute} {due.Hour} {due.Day} {due.Month} *",
+            Cron = DeadlineEvents.CronOf(due, spec.Maintenance.TimeZone),
             Inputs = new Dictionary<string, string> { ["Node"] = $"{worker.PoolName}-{worker.Number}" },
         };
         var answer = new TriggerSpec { Name = "answer", Workflow = Answer, Finding = "machine", PerDay = 1 };
@@ -51,7 +53,7 @@ internal static class TriggerEvents
         if (random.Next(2) == 0)
             calendar = calendar with { Freezes = [.. calendar.Freezes, $"{due:yyyy-MM-dd}"] };
 
-        return spec with { Triggers = [chore, answer], Maintenance = calendar };
+        return spec with { Triggers = [chore, answer, .. punctual], Maintenance = calendar };
     }
 
     /// <summary>Keeps a user's own workflow of this id. A failed run ends, and frees its node.</summary>
