@@ -42,6 +42,9 @@ public sealed class AccessibilityTests(Chromium chromium) : BrowserTests
         await window.Page.ClickAsync("text=Show what will happen");
         await CheckAsync(window, null, "losses", ".plan");
         await CheckAsync(window, "/schedules", "schedules", "tbody tr");
+        await window.Page.ClickAsync("#schedule-cluster-backup button:has-text('Run now')");
+        await CheckAsync(window, null, "run-now", "[name=start]");
+        await CheckAsync(window, "/timeline", "timeline", ".agenda");
         await CheckAsync(window, "/runs", "runs");
         await CheckAsync(window, "/runs/none", "not-found");
         await CheckAsync(window, "/api", "api");

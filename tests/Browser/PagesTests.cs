@@ -127,7 +127,7 @@ public sealed class PagesTests(Chromium chromium) : BrowserTests
     {
         await using var window = await Window.OpenAsync(chromium, Server, AccessRole.Operator, 1280, 800);
         await StartAsync(window);
-        foreach (var path in new[] { "/", "/runs", "/approvals", "/schedules", "/api" })
+        foreach (var path in new[] { "/", "/timeline", "/runs", "/approvals", "/schedules", "/api" })
         {
             await window.Page.GotoAsync(path);
             foreach (var landmark in new[] { "body > header", "nav[aria-label]", "main", "h1" })

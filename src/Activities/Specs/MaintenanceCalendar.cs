@@ -15,6 +15,15 @@ public static partial class MaintenanceCalendar
         return FrozenDays(spec)(DateOnly.FromDateTime(local.DateTime));
     }
 
+    /// <summary>Each freeze lasts from a midnight to a midnight in the spec's time zone.</summary>
+    internal static IEnumerable<(DateTimeOffset Begins, DateTimeOffset Ends)> Freezes(MaintenanceSpec spec)
+    {
+        var zone = TimeZoneInfo.FindSystemTimeZoneById(spec.TimeZone);
+        return spec.Freezes.Select(ReadFreeze).OfType<Freeze>().Select(freeze => (StartOf(freeze.First), StartOf(freeze.Last.AddDays(1))));
+
+        DateTimeOffset StartOf(DateOnly day) => MaintenanceWindow.Instant(day.ToDateTime(TimeOnly.MinValue), zone);
+    }
+
     internal static Func<DateOnly, bool> FrozenDays(MaintenanceSpec spec)
     {
         var freezes = spec.Freezes.Select(ReadFreeze).OfType<Freeze>().ToList();

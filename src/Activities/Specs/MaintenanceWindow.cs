@@ -8,6 +8,10 @@ public readonly record struct MaintenanceWindow(DateTimeOffset Opens, DateTimeOf
     public static MaintenanceWindow Next(MaintenanceSpec spec, NodeRole role, DateTimeOffset now) =>
         Since(spec, role, now).First(window => window.Opens > now);
 
+    /// <summary>The windows that are open at any time between the two.</summary>
+    internal static IEnumerable<MaintenanceWindow> Between(MaintenanceSpec spec, NodeRole role, DateTimeOffset from, DateTimeOffset to) =>
+        Since(spec, role, from).TakeWhile(window => window.Opens < to).Where(window => window.Closes > from);
+
     public bool HasRoom(DateTimeOffset now, TimeSpan expected) => now >= Opens && now + expected <= Closes;
 
     /// <summary>
@@ -34,7 +38,7 @@ public readonly record struct MaintenanceWindow(DateTimeOffset Opens, DateTimeOf
     }
 
     /// <summary>A time that the clocks skip becomes the first one after the gap. Of a time that occurs twice, the first counts.</summary>
-    private static DateTimeOffset Instant(DateTime local, TimeZoneInfo zone)
+    internal static DateTimeOffset Instant(DateTime local, TimeZoneInfo zone)
     {
         while (zone.IsInvalidTime(local))
             local = local.AddMinutes(1);

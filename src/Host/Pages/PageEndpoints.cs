@@ -8,6 +8,7 @@ using Masterplan.Host.Pages.Forms;
 using Masterplan.Host.Pages.Nodes;
 using Masterplan.Host.Pages.Runs;
 using Masterplan.Host.Pages.Schedules;
+using Masterplan.Host.Pages.Timeline;
 using Masterplan.Runtime.Authoring;
 using Microsoft.AspNetCore.OpenApi;
 
@@ -23,6 +24,7 @@ internal static class PageEndpoints
         LivePage.Map(app, "/runs", context => Task.FromResult(context.Service<RunListReader>().Find(context.Request)));
         LivePage.Map(app, "/runs/{id}", context =>
             context.Service<RunReader>().FindAsync(context.Route("id"), context.RequestAborted));
+        LivePage.Map(app, TimelineReader.Path, context => Task.FromResult(context.Service<TimelineReader>().Find(context.Request)));
         app.MapOperations();
         app.MapOwnWorkflows();
         app.MapUnlock();

@@ -1,6 +1,7 @@
 using Masterplan.Host.Pages.Clusters;
 using Masterplan.Host.Pages.Forms;
 using Masterplan.Host.Pages.Runs;
+using Masterplan.Host.Pages.Timeline;
 
 namespace Masterplan.Host.Pages;
 
@@ -17,6 +18,8 @@ internal static class PageServices
         .AddSingleton<SpecChoices>()
         .AddSingleton<OverviewReader>()
         .AddSingleton<ClusterReader>()
+        .AddSingleton<PastRuns>()
+        .AddSingleton<TimelineReader>()
         .AddSingleton<RunListReader>()
         .AddSingleton<RunReader>();
 }

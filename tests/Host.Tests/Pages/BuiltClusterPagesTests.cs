@@ -119,6 +119,21 @@ public sealed partial class BuiltClusterPagesTests(BuiltCluster built) : IClassF
         (await StatusAsync("/clusters/demo/workflows/node-remove")).ShouldBe(HttpStatusCode.NotFound);
     }
 
+    [Fact]
+    public async Task The_timeline_of_all_clusters_has_the_runs_of_the_past_and_the_work_of_the_week()
+    {
+        var text = (await Server.PageAsync("/timeline")).Text();
+
+        var (past, coming) = (text.Split("Next 7 days")[0], text.Split("Next 7 days")[1]);
+        past.ShouldContain("demo Bootstrap cluster succeeded by Operator");
+        coming.ShouldMatch("demo Window of the masters [78] times until .* UTC");
+        coming.ShouldMatch("demo Backup .*Every ");
+        coming.ShouldContain("Every Wednesday at 02:47 UTC");
+        coming.ShouldNotMatch("Repair check|Bootstrap cluster");
+        (await StatusAsync("/timeline?days=7")).ShouldBe(HttpStatusCode.OK);
+        (await StatusAsync("/timeline?days=0")).ShouldBe(HttpStatusCode.NotFound);
+    }
+
     private async Task<string> RunAsync(string form, params (string, string)[] fields)
     {
         var (_, run, page) = await Server.SubmitAsync(form, AccessRole.Operator, [("start", "yes"), .. fields]);

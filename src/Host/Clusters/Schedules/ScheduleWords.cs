@@ -37,7 +37,7 @@ internal static partial class ScheduleWords
         return count == 1 ? $"1 {unit}" : $"{count} {unit}s";
     }
 
-    private static string Every(TimeSpan interval)
+    public static string Every(TimeSpan interval)
     {
         var length = Length(interval);
         return length is ['1', ' ', .. var unit] ? $"Every {unit}" : $"Every {length}";

@@ -14,22 +14,30 @@ internal sealed record NextWork(string Name, DateTimeOffset? At, string? Remark 
     /// <summary>Soonest first. The shipped schedules check often, so the time that counts is the one at which the cluster is due.</summary>
     public static IReadOnlyList<NextWork> Of(ClusterStatus cluster, IReadOnlyList<ScheduleRow> schedules, DateTimeOffset now)
     {
-        var work = new List<NextWork>();
-        if (cluster.Backup.EveryHours == 0)
-            work.Add(new("Backup", null, "switched off"));
-        else
-            work.Add(
-                Due<BackupOperation>("Backup", cluster.Backup.TakenAt?.Add(cluster.Backup.Pace) ?? now, schedules));
+        List<NextWork> work = [Backup(cluster, schedules, now)];
         foreach (var window in cluster.Maintenance)
             work.Add(Due<MaintenanceOperation>($"Reboots of {window.Role}s", window.Opens, schedules));
-        if (cluster.CertificateDays is { } days && cluster.Maintenance is [var masters, ..])
-            work.Add(Due<RenewalOperation>("Certificate renewal", RenewalAt(days, masters, now), schedules));
+        if (Renewal(cluster, schedules, now) is { } renewal)
+            work.Add(renewal);
         var own = schedules
             .Where(row => row.Cluster == cluster.Cluster && row.Line is { ServesAll: false, Finding: null })
             .Select(row => row.Line);
         work.AddRange(own.Select(line => new NextWork(line.Title, line.NextAt, line.IsPaused ? "paused" : "not due again")));
         return [.. work.OrderBy(one => one.At ?? DateTimeOffset.MaxValue)];
     }
+
+    public static NextWork Backup(ClusterStatus cluster, IReadOnlyList<ScheduleRow> schedules, DateTimeOffset now)
+    {
+        if (cluster.Backup.EveryHours == 0)
+            return new("Backup", null, "switched off");
+
+        return Due<BackupOperation>("Backup", cluster.Backup.TakenAt?.Add(cluster.Backup.Pace) ?? now, schedules);
+    }
+
+    public static NextWork? Renewal(ClusterStatus cluster, IReadOnlyList<ScheduleRow> schedules, DateTimeOffset now) =>
+        cluster is { CertificateDays: { } days, Maintenance: [var masters, ..] }
+            ? Due<RenewalOperation>("Certificate renewal", RenewalAt(days, masters, now), schedules)
+            : null;
 
     /// <summary>The masters' window is daily. Certificates that are about to expire do not wait for it.</summary>
     private static DateTimeOffset RenewalAt(int daysLeft, MaintenanceView masters, DateTimeOffset now)
