@@ -18,6 +18,7 @@ internal static class PageServices
         .AddSingleton<SpecChoices>()
         .AddSingleton<OverviewReader>()
         .AddSingleton<ClusterReader>()
+        .AddSingleton<Rejections>()
         .AddSingleton<PastRuns>()
         .AddSingleton<TimelineReader>()
         .AddSingleton<RunListReader>()

@@ -50,6 +50,8 @@ public sealed class ApprovalEndpointsTests
         (await EndAsync(server, run, id)).Status.ShouldBe("rejected");
         (await server.PageAsync("/approvals")).Text().ShouldContain("rejected by Operator Not today.");
         (await server.PageAsync("/clusters/demo")).Text().ShouldContain("Upgrade demo: rejected by Operator Not today.");
+        (await server.PageAsync("/")).Text().ShouldContain("was rejected demo Operator rejected 'Upgrade demo'. Reason: Not today. Open run");
+        (await server.PageAsync($"/runs/{run}")).Text().ShouldContain("The plan was not approved.");
     }
 
     [Theory]

@@ -143,6 +143,10 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
         EndsRun = true,
     };
 
+    public static readonly Advice NotApproved =
+        "The plan was not approved. To be asked again, repeat the command. "
+        + $"`masterplan status {Name}` shows whether the run has left something to roll back.";
+
     public static readonly Advice OnPurpose = new(
         "The workflow stops here on purpose. "
         + "Remove the cause that its message names, then skip this step or cancel the run.",

@@ -3,6 +3,7 @@ using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
 using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Authoring.Verdicts;
 using static Masterplan.Host.Clusters.Incidents.Advice;
 
 namespace Masterplan.Host.Clusters.Incidents;
@@ -87,6 +88,8 @@ internal static class IncidentRemedy
         var fault = incident.ExceptionType.Split('.')[^1];
         if (fault == nameof(ConfigurationException) && incident.ActivityType == "Masterplan.CheckSuccessor")
             return Cloud with { Text = "The node is kept. Remove the cause, or cancel this run." };
+        if (fault == nameof(UnhandledOutcomeException) && incident.ActivityType == "Masterplan.WaitForApproval")
+            return NotApproved;
         if (OfFaults.TryGetValue(fault, out var remedy))
             return remedy;
         var step = incident.ActivityType.Split('.')[^1];

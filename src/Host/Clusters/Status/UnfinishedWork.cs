@@ -19,6 +19,8 @@ namespace Masterplan.Host.Clusters.Status;
 internal sealed class UnfinishedWork(
     IServiceProvider services, IWorkflowInstances instances, ChangeLog changes, DismissedRuns dismissed)
 {
+    private const string Key = "unfinished";
+
     /// <summary>After these, the whole cluster matches its spec.</summary>
     private static readonly string[] Settling =
         [WorkflowIds.Bootstrap, WorkflowIds.Apply, WorkflowIds.Restore];
@@ -31,6 +33,9 @@ internal sealed class UnfinishedWork(
            where !operation.Footprint.Does(Duties.ApplySpec)
            select operation.Id,
     ];
+
+    /// <summary>The run that has stopped halfway. Null for other conditions.</summary>
+    public static string? RunOf(Condition condition) => condition.Key.Split('/') is [Key, var run] ? run : null;
 
     public async Task<List<Condition>> FindAsync(
         ClusterStatus status, ClusterPlan plan, CancellationToken token)
@@ -78,7 +83,7 @@ internal sealed class UnfinishedWork(
         var repeat = FollowsSpec(operation) && !operation.Footprint.Does(Duties.ConfigureCluster)
             ? $"Repeat the operation, or bring the cluster to its spec with `masterplan bootstrap {scope.Cluster}`."
             : "Repeat the operation.";
-        return new Condition($"unfinished/{run.Id}", "run") { Kind = ConditionKind.Care }
+        return new Condition($"{Key}/{run.Id}", "run") { Kind = ConditionKind.Care }
             .Fails("An operation stopped halfway", cause)
             .Advise($"{repeat} To leave it as it is: `masterplan runs dismiss {run.Id}`.");
     }

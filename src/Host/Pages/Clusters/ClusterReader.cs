@@ -20,6 +20,8 @@ internal sealed record ClusterView(ClusterStatus Cluster, DateTimeOffset Now)
 
     public required string SpecYaml { get; init; }
 
+    public required IReadOnlyList<Finding> Findings { get; init; }
+
     public required IReadOnlyList<(NamedRun Run, RunDetail Detail)> Active { get; init; }
 
     public required IReadOnlyList<TimelineEntry> Timeline { get; init; }
@@ -34,7 +36,7 @@ internal sealed record ClusterView(ClusterStatus Cluster, DateTimeOffset Now)
 }
 
 internal sealed class ClusterReader(ClusterRegistry registry, ClusterWatch watch, ClusterActions actions, ClusterTimeline timeline,
-    IRunHistory history, BackupHistory backups, NamedRuns names, ScheduleBoard schedules, TimeProvider clock)
+    IRunHistory history, BackupHistory backups, NamedRuns names, ScheduleBoard schedules, Rejections rejections, TimeProvider clock)
 {
     public async Task<LivePage?> FindAsync(string name, CancellationToken cancellationToken) =>
         await registry.FindAsync(name, cancellationToken) is null ? null : new(token => ReadAsync(name, token), _ => true);
@@ -51,6 +53,7 @@ internal sealed class ClusterReader(ClusterRegistry registry, ClusterWatch watch
         {
             Plan = cluster.Nodes.Count > 0 && stored.LastKnown is { } spec ? new ClusterPlan(spec) : null,
             SpecYaml = stored.LastKnown is null ? row.SpecYaml : stored.ToYaml(),
+            Findings = await rejections.MergeAsync(cluster, [.. HealthView.Findings(cluster)], cancellationToken),
             Active = await ActiveAsync(cluster, cancellationToken),
             Timeline = entries,
             Backups =

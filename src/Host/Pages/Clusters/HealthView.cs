@@ -12,6 +12,14 @@ public sealed record Finding(Status Title, string? Cluster, string Detail)
 
     internal IReadOnlyList<string> Commands { get; init; } = [];
 
+    internal IReadOnlyList<CommandButton> Actions { get; init; } = [];
+
+    /// <summary>The run that has stopped, if the finding is about one.</summary>
+    internal string? Run { get; init; }
+
+    /// <summary>The part of the cluster, if the finding shows a condition.</summary>
+    internal string? Part { get; init; }
+
     /// <summary>The remedies that the detail does not show as buttons already.</summary>
     internal IEnumerable<CommandButton> Buttons
     {
@@ -19,7 +27,7 @@ public sealed record Finding(Status Title, string? Cluster, string Detail)
         {
             var shown = ProsePiece.Split(Detail).Where(piece => piece.IsCode).Select(piece => CommandButton.Of(piece.Text)?.Label);
             var buttons = Commands.Select(command => CommandButton.Of(command.Split(' '))).OfType<CommandButton>();
-            return buttons.ExceptBy(shown, button => button.Label);
+            return Actions.Concat(buttons.ExceptBy(shown, button => button.Label));
         }
     }
 }
@@ -64,6 +72,11 @@ internal static class HealthView
     {
         var title = condition.IsGrave ? Status.Bad(condition.Title) : Status.Warn(condition.Title);
         var commands = condition.Remedies.SelectMany(remedy => remedy.Commands).Select(words => string.Join(' ', words));
-        return new(title, cluster, condition.Text) { Commands = [.. commands] };
+        return new(title, cluster, condition.Text)
+        {
+            Commands = [.. commands],
+            Part = condition.Part,
+            Run = UnfinishedWork.RunOf(condition),
+        };
     }
 }

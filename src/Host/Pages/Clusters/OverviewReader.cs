@@ -18,7 +18,7 @@ internal sealed record OverviewView(IReadOnlyList<OverviewRow> Clusters, IReadOn
 internal sealed record OverviewRow(ClusterStatus Cluster, NamedRun? Run);
 
 internal sealed class OverviewReader(ClusterWatch watch, IWorkflowInstances instances, ShippedWorkflows shipped, NamedRuns names,
-    ScheduleBoard schedules, RunsWithWork work, DismissedRuns dismissed, TimeProvider clock)
+    ScheduleBoard schedules, RunsWithWork work, DismissedRuns dismissed, Rejections rejections, TimeProvider clock)
 {
     private const int RecentRuns = 6;
 
@@ -32,6 +32,9 @@ internal sealed class OverviewReader(ClusterWatch watch, IWorkflowInstances inst
         var findings = await SuspendedAsync(rows, cancellationToken);
         findings.AddRange(rows.SelectMany(row => HealthView.Findings(row.Cluster)));
         findings.AddRange(rows.Select(Stopped).OfType<Finding>());
+        foreach (var row in rows)
+            findings = await rejections.MergeAsync(row.Cluster, findings, cancellationToken);
+
         var paused = (await schedules.ListAsync(cancellationToken)).Where(line => line is { ServesAll: true, IsPaused: true });
         findings.AddRange(paused.Select(Paused));
         var recent = await RecentAsync(cancellationToken);
@@ -104,5 +107,5 @@ internal sealed class OverviewReader(ClusterWatch watch, IWorkflowInstances inst
         About(run, Status.Bad($"{run.Workflow} is suspended at '{incident.DisplayName}'"), incident.Message);
 
     private static Finding About(NamedRun run, Status title, string detail) =>
-        new(title, run.Cluster, detail) { Link = ("Open run", run.Path) };
+        new(title, run.Cluster, detail) { Link = ("Open run", run.Path), Run = run.Id };
 }

@@ -1,0 +1,106 @@
+using Masterplan.Activities.Approvals;
+using Masterplan.Activities.Claims;
+using Masterplan.Activities.Upgrades;
+using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Status;
+using Masterplan.Host.Clusters.Upgrades;
+using Masterplan.Host.Pages.Forms;
+using Masterplan.Host.Pages.Parts;
+using Masterplan.Host.Pages.Runs;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Authoring.Verdicts;
+using Masterplan.Runtime.Runs;
+
+namespace Masterplan.Host.Pages.Clusters;
+
+/// <summary>A person's no stops a run, and may leave its operation halfway. One finding stands for all of that.</summary>
+internal sealed class Rejections(
+    ApprovalBook book, IWorkflowInstances instances, NamedRuns names, OwnWorkflows workflows)
+{
+    /// <summary>The findings may be of other clusters too.</summary>
+    public async Task<List<Finding>> MergeAsync(ClusterStatus cluster, List<Finding> findings, CancellationToken cancellationToken)
+    {
+        var lastQuestions = (await book.ListAsync(cluster.Cluster, cancellationToken)).DistinctBy(approval => approval.Run);
+        foreach (var approval in lastQuestions.Where(approval => approval.Decision == Approval.Rejected))
+        {
+            if (await instances.FindAsync(approval.Run, cancellationToken) is not { } run)
+                continue;
+
+            var own = findings.FindAll(finding => finding.Run == run.Id || finding.Run == run.RootInstanceId);
+            if (own.Count == 0 || !await HasStoppedAsync(approval, run, cancellationToken))
+                continue;
+
+            var isHalfUpgraded = HasLeftUpgrade(run, cluster);
+            var versions = findings.Where(finding => isHalfUpgraded && finding.Cluster == cluster.Cluster && finding.Part == "version");
+            var merged = await DescribeAsync(approval, run, cluster, cancellationToken);
+            findings = [merged, .. findings.Except(own).Except(versions)];
+        }
+
+        return findings;
+    }
+
+    private static bool HasLeftUpgrade(WorkflowInstance run, ClusterStatus cluster) =>
+        cluster.Upgrade is { Phase: "upgrading" or "soaking" } upgrade
+        && (run.Does(Duties.ChangeVersion) || (upgrade.Since >= run.CreatedAt && !(upgrade.Since > run.FinishedAt)));
+
+    /// <summary>A workflow may handle a rejection, and fail later for another reason.</summary>
+    private async Task<bool> HasStoppedAsync(Approval approval, WorkflowInstance run, CancellationToken cancellationToken)
+    {
+        if (approval.Step is not null && run.SubStatus == WorkflowSubStatus.Cancelled)
+            return true;
+
+        var incidents = await instances.IncidentsAsync(run.Id, includeResolved: true, cancellationToken: cancellationToken);
+        var later = incidents.Where(incident => incident.Timestamp >= approval.DecidedAt).ToList();
+        return later.Exists(IsRejection) && later.TrueForAll(incident => incident.Resolution is not ("Retried" or "Skipped"));
+
+        bool IsRejection(Incident incident) =>
+            incident.ExceptionType == typeof(UpgradeRejectedException).FullName
+            || (incident.ExceptionType == typeof(UnhandledOutcomeException).FullName && IsQuestion(incident));
+
+        bool IsQuestion(Incident incident) =>
+            incident.ActivityType == $"Masterplan.{nameof(WaitForApproval)}" || incident.ActivityId == approval.Step;
+    }
+
+    private async Task<Finding> DescribeAsync(
+        Approval approval, WorkflowInstance instance, ClusterStatus cluster, CancellationToken cancellationToken)
+    {
+        var run = await names.NameAsync(instance, cancellationToken);
+        var reason = approval.Reason is null ? "" : $" Reason: {approval.Reason.TrimEnd('.')}.";
+        var text = $"{approval.DecidedBy} rejected '{approval.Subject}'.{reason}";
+        List<CommandButton?> actions = [await ContinueAsync(instance, cluster, cancellationToken)];
+        if (HasLeftUpgrade(instance, cluster))
+        {
+            text += $" The cluster is between {cluster.Upgrade!.From} and {cluster.Upgrade.To}.";
+            actions.Add(new("Roll back", ClusterPath.Below(cluster.Cluster, Operation.Of<RollbackOperation>().Page)));
+        }
+
+        return new(Status.Warn($"{run.Workflow} was rejected"), cluster.Cluster, text)
+        {
+            Link = ("Open run", run.Path),
+            Actions = [.. actions.OfType<CommandButton>()],
+        };
+    }
+
+    /// <summary>A suspended run is retried, and one that has ended is started again. Both ask again.</summary>
+    private async Task<CommandButton?> ContinueAsync(WorkflowInstance run, ClusterStatus cluster, CancellationToken cancellationToken)
+    {
+        const string Label = "Continue";
+        if (run.FinishedAt is null)
+            return new(Label, $"/runs/{run.Id}#actions");
+
+        if (Operation.Find(run.DefinitionId) is { } operation)
+        {
+            var input = RunInput.Of(run);
+            var fields =
+                from one in operation.Inputs
+                where one is { Label: not null, Kind: not InputKind.Spec } && input.Text(one).Length > 0
+                select KeyValuePair.Create(one.FormName, (string?)input.Text(one));
+            return new(Label, ClusterPath.Below(cluster.Cluster, operation.Page) + QueryString.Create(fields));
+        }
+
+        var own = await workflows.ListAsync(cluster.Cluster, cancellationToken);
+        var path = ClusterPath.Below(cluster.Cluster, $"workflows/{Uri.EscapeDataString(run.DefinitionId)}");
+        return own.Any(workflow => workflow.Id == run.DefinitionId) ? new(Label, path) : null;
+    }
+}
