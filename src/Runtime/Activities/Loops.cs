@@ -1,4 +1,5 @@
 using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Json;
 
 namespace Masterplan.Runtime.Activities;
@@ -91,7 +92,7 @@ public sealed class ForEach : Activity, ILoop, IReadsInputsOnce
 }
 
 [Activity("Elsa", "Looping", "Schedule an activity for each item in parallel.", DisplayName = "Parallel For Each")]
-public sealed class ParallelForEach : Activity, ILoop, IReadsInputsOnce
+public sealed class ParallelForEach : Activity, ILoop, IReadsInputsOnce, IRunsRoundsAtOnce
 {
     public Input<object> Items { get; set; } = new(new List<object?>());
 

@@ -50,7 +50,7 @@ public sealed partial class ActivityExecutionContext
             candidate => output is not null && ReferenceEquals(candidate.Of(Activity), output));
         var name = descriptor?.Name ?? outputName?.Split('.')[^1] ?? "Result";
         OutputValues[name] = value;
-        WorkflowExecutionContext.RecordOutput(Activity, name, value);
+        StepOutputs.Record(this, name, value);
         if (output?.Target is { } target)
             Set(target, value);
     }

@@ -71,17 +71,4 @@ public sealed partial class WorkflowExecutionContext
         OutputData[name] = Values.Plain(value);
         Checkpoint.Parts[PartKeys.Output] = RuntimeJson.Serialize(OutputData);
     }
-
-    internal void RecordOutput(Activity activity, string name, object? value)
-    {
-        if (!Graph.RecordsOutputs)
-            return;
-        var key = Graph.KeyOf(activity);
-        if (!Outputs.ByActivity.TryGetValue(key, out var outputs))
-            Outputs.ByActivity[key] = outputs = [];
-        outputs[name] = Values.Plain(value);
-        if (name == "Result")
-            Outputs.LastResult = outputs[name];
-        Checkpoint.Parts[PartKeys.Outputs] = RuntimeJson.Serialize(Outputs);
-    }
 }

@@ -143,6 +143,7 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
     {
         foreach (var child in ended.OrderedChildren)
             workflow.Cancel(child);
+        StepOutputs.End(ended);
         ended.AddExecutionLogEntry("Completed", null, null, ended.JournalData.Count > 0 ? ended.JournalData : null);
         workflow.Checkpoint.Executions[ended.Id] = ended;
         if (workflow.IsTrigger(ended.Activity))

@@ -1,7 +1,6 @@
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Definitions;
-using Masterplan.Runtime.Json;
 using Masterplan.Runtime.Store;
 
 namespace Masterplan.Runtime.Execution;
@@ -32,8 +31,8 @@ internal sealed class VersionChanges(RuntimeStore store, WorkflowGraphs graphs, 
         workflow.Checkpoint.NewVersion = target;
         workflow.RootContext.AddExecutionLogEntry(
             "Warning", $"The run has moved from version {workflow.Instance.Version} of its workflow to version {target.Version}.");
-        if (!workflow.Graph.RecordsOutputs && (await graphs.GetAsync(version)).RecordsOutputs)
-            await RecoverOutputsAsync(workflow);
+        await using var context = store.Read();
+        await new OutputRecovery(workflow, await graphs.GetAsync(version)).RunAsync(context);
         return true;
     }
 
@@ -47,7 +46,9 @@ internal sealed class VersionChanges(RuntimeStore store, WorkflowGraphs graphs, 
         List<string> obstacles;
         try
         {
-            obstacles = [.. new VersionFit(workflow, await graphs.GetAsync(version), finished).Obstacles()];
+            var target = await graphs.GetAsync(version);
+            obstacles = [.. new VersionFit(workflow, target, finished).Obstacles()];
+            obstacles.AddRange(new OutputRecovery(workflow, target).Obstacles(finished));
         }
         catch (DefinitionNotFoundException deleted)
         {
@@ -57,23 +58,5 @@ internal sealed class VersionChanges(RuntimeStore store, WorkflowGraphs graphs, 
         return obstacles.Count == 0
             ? null
             : $"Run '{workflow.Id}' does not fit the new version, so nothing was changed. {string.Join(' ', obstacles)}";
-    }
-
-    /// <summary>The new version reads outputs of steps, which the run has kept only in its records.</summary>
-    private async Task RecoverOutputsAsync(WorkflowExecutionContext workflow)
-    {
-        await using var context = store.Read();
-        var records = Finished(context, workflow.Id).Where(record => record.Outputs != null).OrderBy(record => record.CompletedAt);
-        await foreach (var record in records.AsAsyncEnumerable())
-        {
-            if (workflow.Graph.FindByNodeId(record.NodeId) is not { } node)
-                continue;
-
-            var outputs = RuntimeJson.Deserialize<Dictionary<string, object?>>(record.Outputs!)!;
-            workflow.Outputs.ByActivity[workflow.Graph.KeyOf(node.Activity)] = outputs;
-            workflow.Outputs.LastResult = outputs.GetValueOrDefault("Result", workflow.Outputs.LastResult);
-        }
-
-        workflow.Checkpoint.Parts[PartKeys.Outputs] = RuntimeJson.Serialize(workflow.Outputs);
     }
 }

@@ -69,12 +69,8 @@ internal static class CheckpointStatements
         JsonOrNull(ShownOutputs(context)), JsonOrNull(context.JournalData),
         context.Result is Outcomes outcomes ? RuntimeJson.Serialize(outcomes.Names) : null, ExceptionJson(context.Exception));
 
-    private static Dictionary<string, object?> ShownOutputs(ActivityExecutionContext context)
-    {
-        var hidden = context.ActivityDescriptor.Outputs.Where(output => !output.IsSerializable).Select(output => output.Name).ToHashSet();
-        return context.OutputValues.Where(output => !hidden.Contains(output.Key)
-            && LogPersistence.KeepsOutput(context, output.Key)).ToDictionary();
-    }
+    private static Dictionary<string, object?> ShownOutputs(ActivityExecutionContext context) =>
+        context.OutputValues.Where(output => LogPersistence.KeepsOutput(context.ActivityNode, output.Key)).ToDictionary();
 
     private static string? JsonOrNull(IDictionary<string, object?> values) => values.Count == 0 ? null : RuntimeJson.Serialize(values);
 

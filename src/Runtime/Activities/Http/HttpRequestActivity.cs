@@ -124,8 +124,8 @@ public abstract class HttpRequestActivity : Activity, IResilient, IHidesSecrets
 
     private void SetOutputs(ActivityExecutionContext context, HttpReply reply)
     {
-        if (reply.StatusCode is { } status)
-            context.Set(StatusCode, status);
+        // Without an answer, a variable must not keep the status of an earlier request.
+        context.Set((Output?)StatusCode, reply.StatusCode);
         context.Set(ParsedContent, reply.Content);
         context.Set((Output?)ResponseHeaders, reply.Headers);
         context.Set(Result, reply.StatusCode is null ? null : new { reply.StatusCode, reply.Headers, reply.Content });

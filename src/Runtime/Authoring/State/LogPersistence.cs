@@ -9,15 +9,20 @@ internal static class LogPersistence
 {
     private const string Default = "default";
 
-    public static bool KeepsInput(ActivityExecutionContext context, string name) => Keeps(context, "inputs", name);
+    public static bool KeepsInput(ActivityExecutionContext context, string name) => Keeps(context.ActivityNode, "inputs", name);
 
-    public static bool KeepsOutput(ActivityExecutionContext context, string name) => Keeps(context, "outputs", name);
+    public static bool KeepsOutput(ActivityNode step, string name) =>
+        step.Descriptor.Outputs.All(output => output.IsSerializable || output.Name != name) && Keeps(step, "outputs", name);
 
-    private static bool Keeps(ActivityExecutionContext context, string group, string name)
+    private static bool Keeps(ActivityNode step, string group, string name)
     {
-        var own = Config(context.Activity);
+        var workflow = step.Parent ?? step;
+        while (workflow is { Activity: not Workflow, Parent: { } parent })
+            workflow = parent;
+
+        var own = Config(step.Activity);
         var setting = Strategy(Member(Member(own, group), name)) ?? Strategy(Member(own, Default))
-            ?? Strategy(Member(Config(context.WorkflowContext.Activity), Default));
+            ?? Strategy(Member(Config(workflow.Activity), Default));
         return setting?.Contains("Exclude", StringComparison.Ordinal) != true;
     }
 

@@ -69,14 +69,6 @@ internal sealed class VariableBlock(string contextId, Variable variable)
     public void Restore(string json) => Json = json;
 }
 
-/// <summary>The latest outputs of activities. Recorded only if an expression of the definition reads them.</summary>
-internal sealed class OutputRegister
-{
-    public Dictionary<string, Dictionary<string, object?>> ByActivity { get; set; } = [];
-
-    public object? LastResult { get; set; }
-}
-
 /// <summary>A run's state is stored in parts, so that a checkpoint writes only what changed.</summary>
 internal static class PartKeys
 {

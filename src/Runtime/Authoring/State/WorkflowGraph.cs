@@ -26,6 +26,8 @@ internal sealed class WorkflowGraph
 
     public IEnumerable<ActivityNode> Nodes => _byNodeId.Values;
 
+    public bool Records(string nodeId, string output) => RecordsOutputs;
+
     public ActivityNode? FindByNodeId(string nodeId) => _byNodeId.GetValueOrDefault(nodeId);
 
     public ActivityNode? FindById(string id) => _byId.GetValueOrDefault(id);

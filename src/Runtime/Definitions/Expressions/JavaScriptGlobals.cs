@@ -99,7 +99,6 @@ internal static partial class JavaScriptGlobals
 
     private static void DefineOutputs(Engine engine, ScriptValues values, ActivityExecutionContext activity, string script)
     {
-        var workflow = activity.WorkflowExecutionContext;
         Function(
             engine, "getOutputFrom",
             arguments => values.CopyOf(OutputOf(activity, Text(arguments, 0) ?? "", Text(arguments, 1) ?? "Result")));
@@ -109,17 +108,14 @@ internal static partial class JavaScriptGlobals
                 foreach (var output in node.Descriptor.Outputs)
                     if ($"get{Words(output.Name)}From{Words(node.Activity.Name ?? node.Activity.Id)}" is var name && calls.Remove(name))
                         Function(engine, name, _ => values.CopyOf(OutputOf(activity, node.Activity.Id, output.Name)));
-        Function(engine, "getLastResult", _ => values.CopyOf(workflow.Outputs.LastResult));
+        Function(engine, "getLastResult", _ => values.CopyOf(StepOutputs.LastResult(activity)));
     }
 
     private static object? OutputOf(ActivityExecutionContext activity, string idOrName, string output)
     {
-        var workflow = activity.WorkflowExecutionContext;
         var found = WorkflowGraph.FindBeside(activity.WorkflowContext.ActivityNode, idOrName)
             ?? throw new ExpressionException($"getOutputFrom: the workflow has no activity '{idOrName}'.");
-        return workflow.Outputs.ByActivity.TryGetValue(workflow.Graph.KeyOf(found.Activity), out var outputs)
-            ? outputs.FirstOrDefault(pair => string.Equals(pair.Key, output, StringComparison.OrdinalIgnoreCase)).Value
-            : null;
+        return StepOutputs.Read(activity, found, output);
     }
 
     /// <summary>Elsa's <c>getResultFromAskForName()</c>, and <c>getOutputFrom('AskForName')</c>.</summary>
