@@ -11,6 +11,9 @@ internal sealed class VerdictUses
         "Elsa.SetVariable", "Elsa.RunJavaScript", "Elsa.Delay",
     ];
 
+    /// <summary>These steps decide the fate of a patch by the verdicts in their inputs.</summary>
+    private static readonly string[] Judges = ["Masterplan.ConfirmPatch", "Masterplan.RejectPatch", "Masterplan.ReportPatch"];
+
     private static readonly string[] Answers = ["Elsa.SetOutput", "Elsa.WriteHttpResponse"];
     private static readonly string[] Reports = ["Elsa.WriteLine", "Masterplan.Notify"];
 
@@ -58,7 +61,7 @@ internal sealed class VerdictUses
         "condition" or "cases" or "branches" => true,
         "script" => reading.Text.Contains("setOutcome", StringComparison.OrdinalIgnoreCase)
             || reading.Text.Contains("throw", StringComparison.Ordinal),
-        _ => false,
+        _ => Judges.Contains(reading.Step.Type),
     };
 
     private bool Acts(DrawnStep later)
