@@ -8,6 +8,18 @@ public sealed class LossApprovalTests
 {
     private const string AtOne = "0 13 * * *";
 
+    private const string LocalVolume = """
+        apiVersion: v1
+        kind: PersistentVolume
+        metadata: {name: disk}
+        spec:
+          local: {path: /srv}
+          nodeAffinity:
+            required:
+              nodeSelectorTerms:
+              - matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [demo-worker-1]}]
+        """;
+
     [Fact]
     [Trait("Needs", "time")]
     public async Task A_triggered_restore_waits_for_its_approval_and_backups_continue()
@@ -87,18 +99,7 @@ public sealed class LossApprovalTests
     public async Task The_replacement_of_a_worker_with_a_local_volume_asks()
     {
         await using var stage = await WithBackupAsync();
-        var volume = stage.Write("""
-            apiVersion: v1
-            kind: PersistentVolume
-            metadata: {name: disk}
-            spec:
-              local: {path: /srv}
-              nodeAffinity:
-                required:
-                  nodeSelectorTerms:
-                  - matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [demo-worker-1]}]
-            """);
-        await stage.KubectlSucceedsAsync($"apply -f {volume}");
+        await stage.KubectlSucceedsAsync($"apply -f {stage.Write(LocalVolume)}");
         var trigger = TriggerOf("worker-replace", "node: demo-worker-1");
         (await stage.ApplyAsync(workers: 1, trigger)).ShouldSucceed();
 
@@ -108,6 +109,34 @@ public sealed class LossApprovalTests
         (await remote.RunAsync("approvals", "reject", id)).ShouldSucceed();
         await stage.UntilAsync(async () => await stage.StatusOfAsync(run) is not ("under way" or "cancelling"));
         (await stage.StatusOfAsync(run)).ShouldBe("cancelled");
+    }
+
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData(true, "succeeded")]
+    [InlineData(false, "open")]
+    public async Task A_trigger_that_runs_now_asks_only_for_losses_that_its_plan_has_not_listed(bool isListed, string expected)
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(workers: 2);
+        (await stage.ApplyAsync(workers: 2, TriggerOf("worker-remove", "workers: 1"))).ShouldSucceed();
+        var remote = await stage.ServeAsync(Flows.Token);
+        var earlier = (await remote.RunAsync("schedules", "run", "auto@demo", "--dry-run")).Summary["acceptedLosses"];
+        await stage.KubectlSucceedsAsync($"apply -f {stage.Write(LocalVolume.Replace("worker-1", "worker-2"))}");
+        var later = (await remote.RunAsync("schedules", "run", "auto@demo", "--dry-run")).Summary["acceptedLosses"];
+        using var http = stage.Http(new(remote.Address));
+        http.DefaultRequestHeaders.Authorization = new("ApiKey", remote.Key);
+
+        using var answer = await http.PostAsync($"api/schedules/auto@demo/run?acceptedLosses={(isListed ? later : earlier)}", null, Flows.Token);
+
+        answer.EnsureSuccessStatusCode();
+        var seen = "";
+        await stage.UntilAsync(async () =>
+        {
+            seen = (await remote.RunAsync("approvals")).Output + (await remote.RunAsync("runs", "--search", "worker-remove")).Output;
+            return seen.Contains("\"open\"") || seen.Contains("\"succeeded\"");
+        });
+        seen.ShouldContain($"\"{expected}\"");
     }
 
     private static string TriggerOf(string workflow, string inputs = "") =>
