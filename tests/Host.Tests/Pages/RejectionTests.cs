@@ -14,6 +14,21 @@ namespace Masterplan.Host.Tests.Pages;
 [Trait("Length", "long")]
 public sealed class RejectionTests
 {
+    private const string Upgraded = """
+        kubernetes: {version: v1.36.6}
+        masters: {count: 1}
+        workers: {count: 1}
+        addOns: {coreDns: false, metricsServer: false, ingress: none, volumes: false}
+        """;
+
+    private const string Own = """
+        {"definitionId": "own", "inputs": [{"name": "Cluster", "type": "String"}],
+         "options": {"incidentStrategyType": "ContinueWithIncidentsStrategy"},
+         "root": {"id": "Upgrade", "type": "Masterplan.RunOperation",
+          "operation": {"expression": {"type": "Literal", "value": "cluster-upgrade"}},
+          "inputs": {"expression": {"type": "Literal", "value": "{\"version\": \"v1.36.6\"}"}}}}
+        """;
+
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     /// <summary>The question comes between the masters and the workers: in the upgrade itself, or in its child workflow.</summary>
@@ -46,6 +61,25 @@ public sealed class RejectionTests
         }
 
         (await FirstPageAsync(server)).Text().ShouldContain("Nothing needs attention");
+    }
+
+    [Theory]
+    [InlineData("/clusters/demo/workflows/own", "")]
+    [InlineData("/clusters/demo/apply", Upgraded)]
+    public async Task A_run_that_has_started_the_rejected_upgrade_adds_no_entry(string form, string spec)
+    {
+        await using var built = new BuiltCluster();
+        await built.InitializeAsync();
+        var server = built.Server;
+        await AskAfterAsync(server, "cluster-upgrade", "UpgradeMasters");
+        await server.Services.GetRequiredService<IWorkflowDefinitions>().ImportAsync(Own, Token);
+        var run = await StartAsync(server, form, ("value", spec));
+        await DecideAsync(server, run, "reject");
+
+        var page = await FirstPageAsync(server);
+
+        page.Text().ShouldMatch("1 problem needs attention.* was rejected .* Continue Roll back Open run");
+        page.ShouldContain($"href=\"/runs/{run}#actions\">Continue<");
     }
 
     private static async Task<string> FirstPageAsync(TestServer server)

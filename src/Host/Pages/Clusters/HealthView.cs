@@ -65,18 +65,18 @@ internal static class HealthView
         {
             Link = ("Review", $"/approvals#approval-{approval.Id}"),
         });
-        return conditions.Select(condition => Show(condition, cluster.Cluster)).Concat(questions);
+        return conditions.Select(condition => Show(condition, cluster)).Concat(questions);
     }
 
-    private static Finding Show(Condition condition, string cluster)
+    private static Finding Show(Condition condition, ClusterStatus cluster)
     {
         var title = condition.IsGrave ? Status.Bad(condition.Title) : Status.Warn(condition.Title);
         var commands = condition.Remedies.SelectMany(remedy => remedy.Commands).Select(words => string.Join(' ', words));
-        return new(title, cluster, condition.Text)
+        return new(title, cluster.Cluster, condition.Text)
         {
             Commands = [.. commands],
             Part = condition.Part,
-            Run = UnfinishedWork.RunOf(condition),
+            Run = condition.Key == "apply" ? cluster.Apply?.Run : UnfinishedWork.RunOf(condition),
         };
     }
 }

@@ -1,7 +1,9 @@
 using Masterplan.Activities.Approvals;
 using Masterplan.Activities.Claims;
 using Masterplan.Activities.Upgrades;
+using Masterplan.Host.Clusters.Claims;
 using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Clusters.Status;
 using Masterplan.Host.Clusters.Upgrades;
 using Masterplan.Host.Pages.Forms;
@@ -16,7 +18,7 @@ namespace Masterplan.Host.Pages.Clusters;
 
 /// <summary>A person's no stops a run, and may leave its operation halfway. One finding stands for all of that.</summary>
 internal sealed class Rejections(
-    ApprovalBook book, IWorkflowInstances instances, NamedRuns names, OwnWorkflows workflows)
+    ApprovalBook book, IWorkflowInstances instances, IRunHistory history, UsersRuns runs, NamedRuns names, OwnWorkflows workflows)
 {
     /// <summary>The findings may be of other clusters too.</summary>
     public async Task<List<Finding>> MergeAsync(ClusterStatus cluster, List<Finding> findings, CancellationToken cancellationToken)
@@ -27,17 +29,35 @@ internal sealed class Rejections(
             if (await instances.FindAsync(approval.Run, cancellationToken) is not { } run)
                 continue;
 
-            var own = findings.FindAll(finding => finding.Run == run.Id || finding.Run == run.RootInstanceId);
+            var affected = await AffectedAsync(run, cancellationToken);
+            var own = findings.FindAll(finding => affected.Exists(one => one.Id == finding.Run));
             if (own.Count == 0 || !await HasStoppedAsync(approval, run, cancellationToken))
                 continue;
 
             var isHalfUpgraded = HasLeftUpgrade(run, cluster);
             var versions = findings.Where(finding => isHalfUpgraded && finding.Cluster == cluster.Cluster && finding.Part == "version");
-            var merged = await DescribeAsync(approval, run, cluster, cancellationToken);
+            var outermost = affected.Last(one => own.Exists(finding => finding.Run == one.Id));
+            var merged = await DescribeAsync(approval, outermost, cluster, isHalfUpgraded, cancellationToken);
             findings = [merged, .. findings.Except(own).Except(versions)];
         }
 
         return findings;
+    }
+
+    /// <summary>The run, its parents, and a run whose step 'Run operation' has started it and is now suspended. Innermost first.</summary>
+    private async Task<List<WorkflowInstance>> AffectedAsync(WorkflowInstance run, CancellationToken cancellationToken)
+    {
+        var affected = await runs.WithAncestorsAsync(run.Id, cancellationToken);
+        var open = await instances.OpenIncidentsAsync(cancellationToken);
+        foreach (var incident in open.Where(one => one.ActivityType == $"Masterplan.{nameof(RunOperation)}"))
+        {
+            var tree = await RunDetail.ReadTreeAsync(history, incident.InstanceId, cancellationToken);
+            var started = await StartedOperations.ListAsync(instances, tree, cancellationToken);
+            if (started.MaxBy(one => one.CreatedAt)?.Id == run.RootInstanceId)
+                affected.AddRange(await runs.WithAncestorsAsync(incident.InstanceId, cancellationToken));
+        }
+
+        return affected;
     }
 
     private static bool HasLeftUpgrade(WorkflowInstance run, ClusterStatus cluster) =>
@@ -63,13 +83,13 @@ internal sealed class Rejections(
     }
 
     private async Task<Finding> DescribeAsync(
-        Approval approval, WorkflowInstance instance, ClusterStatus cluster, CancellationToken cancellationToken)
+        Approval approval, WorkflowInstance instance, ClusterStatus cluster, bool isHalfUpgraded, CancellationToken cancellationToken)
     {
         var run = await names.NameAsync(instance, cancellationToken);
         var reason = approval.Reason is null ? "" : $" Reason: {approval.Reason.TrimEnd('.')}.";
         var text = $"{approval.DecidedBy} rejected '{approval.Subject}'.{reason}";
         List<CommandButton?> actions = [await ContinueAsync(instance, cluster, cancellationToken)];
-        if (HasLeftUpgrade(instance, cluster))
+        if (isHalfUpgraded)
         {
             text += $" The cluster is between {cluster.Upgrade!.From} and {cluster.Upgrade.To}.";
             actions.Add(new("Roll back", ClusterPath.Below(cluster.Cluster, Operation.Of<RollbackOperation>().Page)));
