@@ -56,7 +56,7 @@ services:
     depends_on:
       postgres: { condition: service_healthy }
       rabbitmq: { condition: service_started }
-    stop_grace_period: 15s
+    stop_grace_period: 20s
     restart: unless-stopped
 
   host-2: *host

@@ -40,6 +40,9 @@ public sealed record RuntimeOptions
     /// <summary>On shutdown, activities have this long to finish. Then they are cancelled, and run again after the next start.</summary>
     public TimeSpan StopGrace { get; init; } = TimeSpan.FromSeconds(2);
 
+    /// <summary>Before that, a request of a workflow has this long to get its response.</summary>
+    public TimeSpan RequestGrace { get; init; } = TimeSpan.FromSeconds(10);
+
     /// <summary>The default for definitions without an incident strategy. False suspends the run with an incident.</summary>
     public bool FaultOnIncident { get; init; }
 

@@ -1,3 +1,4 @@
+using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Execution;
 using Masterplan.Runtime.Execution.Hosts;
@@ -10,7 +11,7 @@ namespace Masterplan.Runtime.Hosting;
 internal sealed class RuntimeHostedService(
     RuntimeStore store, RunQueue queue, InstanceRunner runner, DueTimer timer, WorkWatch watch, HostLease lease,
     PublicationBackfill backfill, HostMeter meter, StoreAvailability availability, RuntimeOptions options,
-    TimeProvider time) : IHostedService, IDisposable
+    HttpSender sender, TimeProvider time) : IHostedService, IDisposable
 {
     private readonly CancellationTokenSource _stopping = new();
     private readonly List<Task> _workers = [];
@@ -38,6 +39,7 @@ internal sealed class RuntimeHostedService(
         timer.Stop();
         await _stopping.CancelAsync();
         queue.Close();
+        await sender.FinishAsync(options.RequestGrace, cancellationToken);
         var workers = Task.WhenAll(_workers);
         try
         {

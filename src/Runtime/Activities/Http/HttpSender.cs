@@ -9,6 +9,7 @@ internal sealed class HttpSender : IDisposable
     private readonly TimeProvider _time;
     private readonly OutboundConnections _connections;
     private readonly HttpClient _client;
+    private readonly ConcurrentDictionary<Task, bool> _sending = new();
 
     public HttpSender(RuntimeOptions options, TimeProvider time)
     {
@@ -24,6 +25,28 @@ internal sealed class HttpSender : IDisposable
 
     /// <summary>Throws if the request cannot be sent. Failures of the server are part of the result.</summary>
     public async Task<HttpReply> SendAsync(HttpCall call, ActivityExecutionContext context)
+    {
+        var sending = ExchangeAsync(call, context);
+        _sending[sending] = true;
+        try
+        {
+            return await sending;
+        }
+        finally
+        {
+            _sending.TryRemove(sending, out _);
+        }
+    }
+
+    /// <summary>Returns when the requests that are under way have ended, or after this time.</summary>
+    public async Task FinishAsync(TimeSpan longest, CancellationToken cancellationToken) =>
+        await Task.WhenAll(_sending.Keys)
+            .WaitAsync(longest, _time, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    public void Dispose() => _client.Dispose();
+
+    private async Task<HttpReply> ExchangeAsync(HttpCall call, ActivityExecutionContext context)
     {
         var cancellationToken = context.CancellationToken;
         using var message = call.ToMessage();
@@ -57,8 +80,6 @@ internal sealed class HttpSender : IDisposable
 
         bool IsLate() => limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested;
     }
-
-    public void Dispose() => _client.Dispose();
 
     private async Task<HttpResponseMessage> AskAsync(HttpRequestMessage message, ActivityExecutionContext context, CancellationToken token)
     {
