@@ -29,6 +29,7 @@ internal sealed class HookStarter(IServiceProvider services, IWorkflowInstances 
     {
         var (hook, phase, key) = claim.Call!;
         var request = await new HookRequests(services, token).PrepareAsync(claim, hook, phase);
+        await OwnStartCheck.PassAsync(services, request.DefinitionVersionId!, claim.Cluster, token);
         request.Input[MarkKey] = new Dictionary<string, object?> { ["run"] = claim.Run };
         request.Input[UsersRuns.UnconfirmedKey] = true;
         try

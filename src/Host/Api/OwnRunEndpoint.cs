@@ -73,25 +73,9 @@ internal static class OwnRunEndpoint
         if (canned is not null)
             inputs[CannedResults.InputKey] = JsonSerializer.Serialize(canned.Results);
 
-        var cluster = new OperationScope(services, RunInput.Of(name), token);
-        await cluster.KnownAsync();
-        await cluster.CheckRecordsAsync();
-        var checks = services.GetRequiredService<ClusterChecks>();
-        await checks.UsableAsync(name, token);
-        foreach (var other in OwnInputs.OtherClusters(workflow, name))
-        {
-            if (await services.GetRequiredService<ClusterRegistry>().FindAsync(other, token) is not null)
-                await checks.UsableAsync(other, token);
-            else if (!MayCreate(workflow).Contains(other))
-                throw OwnInputs.Refusal(workflow, [new("", $"A step names cluster '{other}', which does not exist. Correct the name.")]);
-        }
-
+        await OwnStartCheck.PassAsync(services, workflow, name, token);
         return (workflow, inputs);
     }
-
-    private static IEnumerable<string> MayCreate(WorkflowDefinition workflow) => DefinitionNodes.All(workflow.Document["root"])
-        .Where(step => DefinitionNodes.Literal(step["operation"]) is WorkflowIds.Bootstrap or WorkflowIds.Apply)
-        .SelectMany(ClusterSteps.Named);
 
     private static async Task<string?> FindSameAsync(IWorkflowInstances instances, StartRequest start, CancellationToken token)
     {

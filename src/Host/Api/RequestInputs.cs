@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Steering;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Json;
@@ -99,11 +99,9 @@ internal sealed partial class RequestInputs(
         _faults.AddRange(OwnInputs.Misfits(workflow, cluster));
         try
         {
-            await new OperationScope(services, RunInput.Of(cluster), token).KnownAsync();
-            var checks = services.GetRequiredService<ClusterChecks>();
-            await checks.UsableAsync(cluster, token);
+            await OwnStartCheck.PassAsync(services, workflow, cluster, token);
         }
-        catch (MasterplanException refusal) when (refusal is ConfigurationException or SecretException)
+        catch (MasterplanException refusal) when (refusal is ConfigurationException or SecretException or OldRecordsException)
         {
             _faults.Add(new(RunInput.ClusterName, refusal.Message));
         }

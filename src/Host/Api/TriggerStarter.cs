@@ -20,7 +20,7 @@ using Masterplan.Runtime.Runs;
 namespace Masterplan.Host.Api;
 
 /// <summary>Starts a trigger's workflow with the checks of `run`, or an operation as an operator.</summary>
-internal sealed class TriggerStarter(IServiceProvider services, ClusterChecks checks, AuditLog audit)
+internal sealed class TriggerStarter(IServiceProvider services, AuditLog audit)
     : ITriggerStarter
 {
     public async Task CheckAsync(ClusterSpec spec, ClusterSpec? current, CancellationToken cancellationToken)
@@ -90,9 +90,8 @@ internal sealed class TriggerStarter(IServiceProvider services, ClusterChecks ch
             return await Get<IOperations>().StartAsync(request, cancellationToken);
         }
 
-        await checks.UsableAsync(cluster, cancellationToken);
-
         var start = await PrepareAsync(trigger.Spec, cluster, occurrence, cancellationToken);
+        await OwnStartCheck.PassAsync(services, start.DefinitionVersionId!, cluster, cancellationToken);
         if (accepted is null)
             start.Input[UsersRuns.UnconfirmedKey] = true;
         else
@@ -129,8 +128,8 @@ internal sealed class TriggerStarter(IServiceProvider services, ClusterChecks ch
             return [await previews.ReadAsync(operation, input, cancellationToken)];
         }
 
-        await checks.UsableAsync(cluster, cancellationToken);
         var start = await PrepareAsync(trigger.Spec, cluster, occurrence: null, cancellationToken);
+        await OwnStartCheck.PassAsync(services, start.DefinitionVersionId!, cluster, cancellationToken);
         var own = await previews.ReadAsync(start, cancellationToken);
         return [own, .. own.OtherClusters];
     }
