@@ -12,7 +12,7 @@ var root = new RootCommand("Measures Masterplan on this machine.")
 {
     BootstrapBench.Create(), UpgradeBench.Create(), RuntimeBench.Create(), PkiBench.Create(),
     CheckpointsBench.Create(), ForEachBench.Create(), CheckBench.Create(),
-    HttpBench.Create(), ListsBench.Create(), EditorBench.Create(), HostsBench.Create(),
+    HttpBench.Create(), CallersBench.Create(), ListsBench.Create(), EditorBench.Create(), HostsBench.Create(),
     IdleBench.Create(), DrillBench.Create(), UndeleteBench.Create(), KubeadmBench.Create(),
     SimulateBench.Create(), ApplicationsBench.Create(), CommandsBench.Create(), ProbeBench.Create(),
     RunbookBench.Create(), ApplyBench.Create(), MutantsBench.Create(), VolumesBench.Create(), SelftestBench.Create(),

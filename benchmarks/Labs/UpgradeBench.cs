@@ -25,7 +25,7 @@ internal static class UpgradeBench
         {
             var (own, peer) = (parsed.GetRequiredValue(LabProgram.Option), parsed.GetRequiredValue(Against).FullName);
             var rows = await Alternation.CompareAsync(own, peer, parsed.GetValue(Alternation.Rounds), lab => TimesAsync(parsed, new(lab)));
-            Report.Write(rows.WithLimit(Duration, 1.1), parsed.GetValue(Report.Json));
+            Report.Write(rows.WithLimit(Duration, 1.05), parsed.GetValue(Report.Json));
         });
         return command;
     }

@@ -17,6 +17,14 @@ internal static class ServedDefinitions
             Activity("Elsa.WriteHttpResponse", "out", ("content", Input("JavaScript", "`${getNumber()}`"))));
     }
 
+    /// <summary>A request starts it, and an event ends it.</summary>
+    public static JsonObject Awaited(string id, string path, string end)
+    {
+        var endpoint = Activity("Elsa.HttpEndpoint", "in", ("path", Input("Literal", path)), ("supportedMethods", Input("Object", """["POST"]""")));
+        endpoint["customProperties"] = new JsonObject { ["canStartWorkflow"] = true };
+        return Definition(id, endpoint, Activity("Elsa.Event", "wait", ("eventName", Input("Literal", end))));
+    }
+
     public static JsonObject Tiny(string id) => Definition(id, Activity("Elsa.SetName", "name", ("value", Input("JavaScript", "`run ${getWorkflowInstanceId()}`"))));
 
     /// <summary>Steps of which each suspends the run for so many milliseconds.</summary>

@@ -14,6 +14,10 @@ internal static class AccessSchemes
 {
     public const string Cookie = CookieAuthenticationDefaults.AuthenticationScheme;
     public const string Bearer = BearerTokenDefaults.AuthenticationScheme;
+
+    /// <summary>The policy that also admits keys for one workflow. Its route must check the workflow.</summary>
+    public const string AnyCaller = "AnyCaller";
+
     public static readonly TimeSpan CookieLife = TimeSpan.FromHours(12);
     private const string Any = "Any";
     private const string Key = "ApiKey";
@@ -39,6 +43,7 @@ internal static class AccessSchemes
             provider.AddTo(authentication);
         }
 
+        services.AddAuthorizationBuilder().AddPolicy(AnyCaller, policy => policy.RequireAuthenticatedUser());
         foreach (var role in Enum.GetValues<AccessRole>())
             services.AddAuthorizationBuilder()
                 .AddPolicy(role.ToString(), policy => policy.RequireAssertion(context => context.User.IsAtLeast(role)));

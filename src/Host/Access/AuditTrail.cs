@@ -29,6 +29,12 @@ internal static class AuditTrail
     public static void Concerns(this HttpContext context, string? cluster, string? run = null) =>
         context.Items[typeof(Subject)] = new Subject(cluster, run);
 
+    public static string[] ConcernedRuns(this HttpContext context) =>
+        (context.Items[typeof(Subject)] as Subject)?.Run?.Split(' ', StringSplitOptions.RemoveEmptyEntries) ?? [];
+
+    /// <summary>Records the current request as done. Its caller now waits for a run, whose result is not that of the request.</summary>
+    public static Task ConcludeAsync() => Current.Value?.ConcludeAsync(StatusCodes.Status202Accepted) ?? Task.CompletedTask;
+
     public static bool IsRecorded(HttpContext context)
     {
         if (context.User.Identity is not { IsAuthenticated: true } || context.GetEndpoint() is not { } endpoint)
@@ -46,7 +52,8 @@ internal static class AuditTrail
         var isRepeat = context.GetEndpoint()!.Metadata.GetMetadata<IAuditRepeats>() is { } repeats && await repeats.IsRepeatAsync(context);
         long? intent = isRepeat ? null : await log.BeginAsync(entry);
         var status = StatusCodes.Status500InternalServerError;
-        Current.Value = new();
+        var isConcluded = false;
+        Current.Value = new(ConcludeOnceAsync);
         try
         {
             await next(context);
@@ -54,8 +61,14 @@ internal static class AuditTrail
         }
         finally
         {
-            if (!isRepeat || status >= StatusCodes.Status400BadRequest)
-                await EndAsync(log, WithOutcome(entry, context, status), intent);
+            await ConcludeOnceAsync(status);
+        }
+
+        Task ConcludeOnceAsync(int outcome)
+        {
+            var isDue = !isConcluded && (!isRepeat || outcome >= StatusCodes.Status400BadRequest);
+            isConcluded = true;
+            return isDue ? EndAsync(log, WithOutcome(entry, context, outcome), intent) : Task.CompletedTask;
         }
     }
 
@@ -114,8 +127,10 @@ internal static class AuditTrail
 
     private sealed record Subject(string? Cluster, string? Run);
 
-    private sealed class Notes
+    private sealed class Notes(Func<int, Task> conclude)
     {
+        public Func<int, Task> ConcludeAsync => conclude;
+
         public ConcurrentQueue<string> Details { get; } = [];
 
         public string? Reason { get; set; }

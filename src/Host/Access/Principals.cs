@@ -28,7 +28,7 @@ internal static class Principals
             return Of(name, key.Role, scheme, new Claim(KeyHash, key.Hash));
 
         Claim[] claims =
-            [new(ClaimTypes.Name, name), new(OnlyWorkflow, key.Workflow), new(RoleInWorkflow, $"{key.Role}")];
+            [new(ClaimTypes.Name, name), new(KeyHash, key.Hash), new(OnlyWorkflow, key.Workflow), new(RoleInWorkflow, $"{key.Role}")];
         return new(new ClaimsIdentity(claims, scheme));
     }
 

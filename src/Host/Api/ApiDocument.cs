@@ -18,8 +18,10 @@ internal static class ApiDocument
         options.AddOperationTransformer((operation, context, _) =>
         {
             var demanded = context.Description.ActionDescriptor.EndpointMetadata.OfType<IAuthorizeData>().Select(demand => demand.Policy)
-                .OfType<string>().Select(Enum.Parse<AccessRole>).Max();
-            operation.Description = Needs(demanded);
+                .OfType<string>().ToList();
+            operation.Description = demanded.Contains(AccessSchemes.AnyCaller)
+                ? "For viewers and above, and for keys of the run's workflow."
+                : Needs(demanded.Select(Enum.Parse<AccessRole>).Max());
             return Task.CompletedTask;
         });
         options.AddDocumentTransformer(async (document, context, cancellationToken) =>
@@ -47,18 +49,25 @@ internal static class ApiDocument
             Name = "Idempotency-Key", In = ParameterLocation.Header, Schema = new OpenApiSchema { Type = JsonSchemaType.String },
             Description = "The same key gives the same run and the same answer.",
         };
+        var prefer = new OpenApiParameter
+        {
+            Name = "Prefer", In = ParameterLocation.Header, Schema = new OpenApiSchema { Type = JsonSchemaType.String },
+            Description = "With wait=SECONDS, the answer waits for the run, and has its result.",
+        };
         var content = new Dictionary<string, OpenApiMediaType> { ["application/json"] = new() { Schema = Inputs(workflow, definition) } };
         var operation = new OpenApiOperation
         {
             Summary = $"{definition["description"]} Answers with the run's id and links; a fault of the request starts nothing.",
             Description = Needs(AccessRole.Operator),
-            Parameters = [key],
+            Parameters = [key, prefer],
             RequestBody = new OpenApiRequestBody { Required = true, Content = content },
             Responses = new OpenApiResponses
             {
+                ["200"] = Response("With a wait: the run has succeeded."),
                 ["202"] = Response("Started: the run's id, and links to the run, its events, its cluster and its viewer."),
                 ["400"] = Response("Every fault, under the path of the member that it is about."),
                 ["409"] = Response("Another run of the cluster is under way; links say which."),
+                ["500"] = Response("With a wait: the run has failed, is suspended, or was cancelled."),
             },
         };
         return new() { Operations = new() { [HttpMethod.Post] = operation } };

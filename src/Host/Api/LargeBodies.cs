@@ -26,12 +26,16 @@ internal sealed class LargeBodies(RequestDelegate next, TimeProvider clock, Conc
         ? Task.Factory.StartNew(parse, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
         : Task.FromResult(parse());
 
+    /// <summary>For a request whose body is stored, and whose caller now waits.</summary>
+    public static void EndTurn(HttpContext context) => context.Features.Get<RateLimitLease>()?.Dispose();
+
     public async Task InvokeAsync(HttpContext context)
     {
         var size = context.Request.Path.StartsWithSegments(WorkflowRequests.Base) ? await ReceiveAsync(context) : 0;
         using var turn = size > Small ? await AwaitTurnAsync(size, context.RequestAborted) : null;
         if (size <= Small || turn is { IsAcquired: true })
         {
+            context.Features.Set(turn);
             await next(context);
             return;
         }

@@ -1,8 +1,6 @@
 using Masterplan.Host.Access;
 using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Elsa.Requests;
-using Masterplan.Host.Elsa.Runs;
 using Masterplan.Host.Setup;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Authoring;
@@ -14,7 +12,7 @@ using Masterplan.Runtime.Runs;
 namespace Masterplan.Host.Api;
 
 internal sealed class WorkflowRequests(
-    HttpRoutes routes, FirstExecution first, WaitingRuns waiting, RunAnswers answers, ClusterRequests clusters)
+    HttpRoutes routes, WaitingRuns waiting, RunAnswers answers, ClusterRequests clusters, WaitFilter waits)
 {
     public const string Base = "/workflows";
 
@@ -54,7 +52,14 @@ internal sealed class WorkflowRequests(
             return await StartOwnAsync(found.Start, await WebhookCall.OfAsync(request, context), context);
         if (request.Content is RawJson large)
             request = request with { Content = JsonNode.Parse(large.Utf8.Span) };
-        return await clusters.AnswerAsync(workflow, Start(found.Start, request, context.Request), request, context);
+
+        var start = Start(found.Start, request, context.Request);
+        if ((PreferredWait.Of(context.Request) ?? found.Start.Endpoint.RequestTimeout) is not { } longest)
+            return await clusters.AnswerAsync(workflow, start, request, context);
+
+        return (IResult)(await waits.AfterAsync(context, longest, StartAsync))!;
+
+        async ValueTask<object?> StartAsync() => await clusters.AnswerAsync(workflow, start, request, context);
     }
 
     private async Task<IResult> StartOwnAsync(HttpStart trigger, WebhookCall call, HttpContext context)
@@ -80,10 +85,7 @@ internal sealed class WorkflowRequests(
         if ((isSigned || start.IdempotencyKey is null) && call.Identity(trigger.Endpoint) is { } delivery)
             start = start with { IdempotencyKey = $"{trigger.DefinitionId} {delivery}" };
 
-        return await answers.AnswerAsync(context, call, RunAsync, cluster);
-
-        Task<string> RunAsync() =>
-            first.StartAsync(start, context.RequestAborted, trigger.Endpoint.RequestTimeout);
+        return await answers.StartAsync(context, call, start, trigger.Endpoint.RequestTimeout, cluster);
     }
 
     private static async Task<JsonObject> InputsAsync(
@@ -113,8 +115,7 @@ internal sealed class WorkflowRequests(
             : request.Query[parameter].FirstOrDefault() is { Length: > 0 } asked ? asked : null;
 }
 
-internal sealed class WaitingRuns(
-    IHttpWaits waits, IWorkflowInstances instances, FirstExecution first, RunAnswers answers)
+internal sealed class WaitingRuns(IHttpWaits waits, IWorkflowInstances instances, RunAnswers answers)
 {
     public async Task<IResult?> AnswerAsync(HttpContext context, PathString path, string? instanceId, string? correlationId)
     {
@@ -134,50 +135,7 @@ internal sealed class WaitingRuns(
             throw new RequestRefusedException(RequestRefusedException.General,
                 "More than one run waits for this request. Name the one that is meant: X-Workflow-Instance-ID, or X-Correlation-ID.");
         var data = await RequestReader.ReadAsync(context.Request, values!, IdentityGenerator.GenerateId());
-        return await answers.AnswerAsync(context, await WebhookCall.OfAsync(data, context), () => first.ResumeAsync(
-            wait.InstanceId, wait.BookmarkId, data.ToInput(), route.Timeout,
-            context.RequestAborted));
-    }
-}
-
-internal sealed class RunAnswers(IHttpAnswers answers, IWorkflowInstances instances)
-{
-    public async Task<IResult> AnswerAsync(
-        HttpContext context, WebhookCall call, Func<Task<string>> run, string? cluster = null)
-    {
-        using var expected = answers.Expect(call.Request.Id);
-        var running = run();
-        await Task.WhenAny(expected.Answer, running);
-        return expected.Answer.IsCompleted ? Written(await expected.Answer, context.Response)
-            : await UnansweredAsync(await running, cluster, call, context);
-    }
-
-    private static IResult Written(HttpAnswer answer, HttpResponse response)
-    {
-        foreach (var (name, value) in answer.Headers)
-            response.Headers[name] = value;
-        return answer.Content.Length == 0 ? Results.StatusCode(answer.StatusCode)
-            : Results.Text(answer.Content, answer.ContentType, statusCode: answer.StatusCode);
-    }
-
-    /// <summary>The run still runs, has ended without an answer, or answered the same request before.</summary>
-    private async Task<IResult> UnansweredAsync(string id, string? cluster, WebhookCall call, HttpContext context)
-    {
-        context.Concerns(cluster, id);
-
-        // A list leaves out the run's input and variables, which may hold a large body.
-        var found = await instances.ListAsync(new() { Ids = [id], Take = int.MaxValue }, context.RequestAborted);
-        var run = found.Items.SingleOrDefault() ?? throw new RunNotFoundException(id);
-
-        // After a 5xx, Alertmanager repeats the delivery and gets the same run, and GitLab disables the webhook.
-        var status = run switch
-        {
-            { SubStatus: WorkflowSubStatus.Faulted } when !call.IsOfKnownSender => StatusCodes.Status500InternalServerError,
-            { Status: WorkflowStatus.Finished } => StatusCodes.Status200OK,
-            _ => StatusCodes.Status202Accepted,
-        };
-        var links = RunLinks.Of(id, cluster);
-        var answer = new { WorkflowInstanceId = id, run.Status, run.SubStatus, Run = id, Links = links };
-        return ElsaJson.Json(answer, status);
+        var call = await WebhookCall.OfAsync(data, context);
+        return await answers.ResumeAsync(context, call, wait.InstanceId, wait.BookmarkId, route.Timeout);
     }
 }

@@ -29,7 +29,11 @@ internal static class RunDetailText
             Write(operation);
 
         Console.WriteLine(Plural.Of(detail.Changes.Count, "change"));
-        foreach (var warning in detail.Warnings)
+        foreach (var (name, value) in detail.Outputs ?? new Dictionary<string, object?>())
+            Console.WriteLine(Printable.Line($"output {name}: {RunDetail.Shortened($"{value}")}"));
+        if (detail.Answer is { } answer)
+            Console.WriteLine(Printable.Line($"answer {answer.StatusCode}: {RunDetail.Shortened(answer.Content)}"));
+        foreach (var warning in detail.Notices)
             LiveView.WriteLabelled($"[yellow]warning[/]", warning);
         if (detail.Missed is { } missed)
             Console.WriteLine(missed);

@@ -32,6 +32,7 @@ internal static class WebRoutes
         services.AddSingleton<SavedWorkflows>().AddSingleton<IHostRecords, HostRecords>();
         services.AddSingleton<HttpRoutes>().AddSingleton<RunAnswers>().AddSingleton<WaitingRuns>().AddSingleton<WorkflowRequests>()
             .AddSingleton<ClusterRequests>().AddSingleton<RunEventStream>().AddSingleton<FollowedRuns>().AddSingleton<WorkflowNames>();
+        services.AddSingleton<WaitingCallers>().AddSingleton<RunResultReader>().AddSingleton<WaitFilter>();
         services.ConfigureHttpJsonOptions(json => (json.SerializerOptions.DefaultIgnoreCondition,
             json.SerializerOptions.Encoder) = (JsonIgnoreCondition.WhenWritingNull, ElsaJson.Options.Encoder));
         // With the same resolver, the hosts of one process share their serializers.
@@ -88,7 +89,8 @@ internal static class WebRoutes
         app.UseAudit();
         app.UseCrossSiteGuard();
         app.UseAuthorization();
-        app.MapApi();
+        app.MapGroup("").AddEndpointFilter<WaitFilter>().MapApi();
+        app.MapRunResults();
         WorkflowRequests.Map(app);
         if (setup.IsServing)
             app.MapRest();
@@ -101,7 +103,7 @@ internal static class WebRoutes
         app.MapLogin();
         app.MapPages();
         app.MapStudio();
-        app.MapElsaApi();
+        app.MapGroup("").AddEndpointFilter<WaitFilter>().MapElsaApi();
         app.MapReference();
         app.MapHub<WorkflowInstanceHub>(WorkflowInstanceHub.Path);
     }

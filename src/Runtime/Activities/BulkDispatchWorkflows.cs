@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Json;
 
@@ -71,6 +72,7 @@ public sealed class BulkDispatchWorkflows : Activity
     private async ValueTask OnChildEndedAsync(ActivityExecutionContext context)
     {
         var end = ChildEnd.Of(context);
+        context.WorkflowExecutionContext.NoteHandledFailure(end.HandledFailure);
         var progress = context.GetProperty<BulkProgress>(ProgressKey)!;
         progress.Ended++;
         if (end.IsFailed && ChildFaulted is null)
@@ -200,6 +202,9 @@ internal sealed record ChildEnd(
     Dictionary<string, object?>? WorkflowOutput, int Index)
 {
     public const string InputKey = "ChildEnd";
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? HandledFailure { get; init; }
 
     public bool IsFailed => WorkflowSubStatus is not WorkflowSubStatus.Finished;
 

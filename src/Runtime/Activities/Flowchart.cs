@@ -99,7 +99,7 @@ public sealed class Flowchart : Activity, IVariableContainer, IRoutes, IScope, I
     private async ValueTask OnChildCompletedAsync(ActivityCompletedContext completed)
     {
         var (context, child, result) = completed;
-        var endsAtOnce = child.ActivityDescriptor.IsTerminal && child.Activity is not End;
+        var endsAtOnce = child.ActivityDescriptor.IsTerminal && child.Activity is not (End or FailRun);
         if (child.Activity is End)
             Visit(context, child).End();
         else if (!endsAtOnce)

@@ -14,7 +14,7 @@ public sealed class Sequence : Activity, IVariableContainer, IScope, IHidden
     protected override ValueTask ExecuteAsync(ActivityExecutionContext context) => NextAsync(context);
 
     private ValueTask OnChildCompletedAsync(ActivityCompletedContext completed) =>
-        completed.ChildContext.ActivityDescriptor.IsTerminal
+        completed.ChildContext is { ActivityDescriptor.IsTerminal: true, Activity: not FailRun }
             ? completed.TargetContext.CompleteActivityAsync()
             : NextAsync(completed.TargetContext);
 

@@ -42,6 +42,7 @@ public abstract class WorkflowDispatch : Activity
     private async ValueTask OnChildEndedAsync(ActivityExecutionContext context)
     {
         var end = ChildEnd.Of(context);
+        context.WorkflowExecutionContext.NoteHandledFailure(end.HandledFailure);
         OnEnded(context, end);
         if (end.IsFailed)
             throw new ChildFailedException(

@@ -15,6 +15,9 @@ public sealed partial class WorkflowExecutionContext
 
     internal OutputRegister Outputs { get; set; } = new();
 
+    /// <summary>The first failure after which the run, or a run that it has waited for, has continued.</summary>
+    internal string? HandledFailure { get; set; }
+
     /// <summary>Grows with each change of a variable.</summary>
     internal long VariableChanges { get; private set; }
 
@@ -64,6 +67,15 @@ public sealed partial class WorkflowExecutionContext
         VariableChanges++;
         if (!block.Variable.IsInMemory)
             Checkpoint.Parts[block.Key] = block.Json;
+    }
+
+    internal void NoteHandledFailure(string? failure)
+    {
+        if (failure is null || HandledFailure is not null)
+            return;
+
+        HandledFailure = failure;
+        Checkpoint.Parts[PartKeys.HandledFailure] = RuntimeJson.Serialize(failure);
     }
 
     internal void SetOutput(string name, object? value)

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Masterplan.Runtime.Activities;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Store.Engines;
@@ -117,7 +118,10 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
                 await ReportEndAsync(ending, ending.ParentActivityExecutionContext!);
         }
         else if (context.Status == ActivityStatus.Faulted)
+        {
             RecordFault(context);
+            await FailRun.ContinueCleanUpAsync(context);
+        }
         else if (context.Status == ActivityStatus.Running && context.Bookmarks.Any())
         {
             context.AddExecutionLogEntry("Suspended");
@@ -145,6 +149,7 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
             workflow.Cancel(child);
         StepOutputs.End(ended);
         ended.AddExecutionLogEntry("Completed", null, null, ended.JournalData.Count > 0 ? ended.JournalData : null);
+        FailurePaths.NoteBadOutcome(ended);
         workflow.Checkpoint.Executions[ended.Id] = ended;
         if (workflow.IsTrigger(ended.Activity))
             workflow.SetProperty(WorkflowExecutionContext.TriggerTakenKey, true);

@@ -34,6 +34,7 @@ internal static class FailurePaths
         var cause = (faulted.Exception as UnhandledOutcomeException)?.Reason ?? faulted.Exception!.Message;
         var failure = $"The step '{faulted.DisplayName}' failed: {cause}";
         faulted.AddExecutionLogEntry("Warning", failure);
+        workflow.NoteHandledFailure(failure);
         for (var step = faulted; ending.Contains(step); step = step.ParentActivityExecutionContext!)
             step.JournalData[StepVerdict.JournalKey] = IMayFail.Port;
         if (ending != faulted)
@@ -52,11 +53,22 @@ internal static class FailurePaths
         workflow.Cancel(ending);
     }
 
+    /// <summary>A step that completes with a no has found a way on in its workflow.</summary>
+    public static void NoteBadOutcome(ActivityExecutionContext ended)
+    {
+        if (!ended.JournalData.TryGetValue(StepVerdict.JournalKey, out var outcome))
+            return;
+
+        var reason = ended.OutputValues.GetValueOrDefault(nameof(IMayFail.Error));
+        var failure = $"The step '{ended.DisplayName}' ended with '{outcome}'. {reason}";
+        ended.WorkflowExecutionContext.NoteHandledFailure(failure.TrimEnd());
+    }
+
     private static bool HasPort(ActivityExecutionContext step) => step.Activity is IMayFail && Flowchart.Connects(step, IMayFail.Port);
 
     private static bool MayContinueAfter(ActivityExecutionContext faulted)
     {
-        var isOfRuntime = faulted.Exception is RunLimitException or FaultException { IsOfRuntime: true };
+        var isOfRuntime = faulted.Exception is RunLimitException or RunFailedException or FaultException { IsOfRuntime: true };
         var isGuarding = faulted.Activity is ISafeguard safeguard && safeguard.IsGuarding(faulted);
         return !isOfRuntime && !isGuarding
             && faulted.WorkflowExecutionContext is { FinishReason: FinishReason.None, IsAtSafePoint: true };

@@ -85,7 +85,10 @@ internal static class InstanceEnding
     private static WorkItemRow EndOf(WorkflowExecutionContext workflow, string parent, string activity, DateTimeOffset now)
     {
         var run = workflow.Instance;
-        var end = new ChildEnd(workflow.Id, run.Status, run.SubStatus, workflow.OutputData, run.ChildIndex);
+        var end = new ChildEnd(workflow.Id, run.Status, run.SubStatus, workflow.OutputData, run.ChildIndex)
+        {
+            HandledFailure = run.SubStatus == WorkflowSubStatus.Finished ? workflow.HandledFailure : null,
+        };
         var input = RuntimeJson.Serialize(new Dictionary<string, object?> { [ChildEnd.InputKey] = end });
         return new WorkItemRow(ItemOf(workflow.Id), parent, WorkItemKind.ChildEnded, activity, input, now);
     }

@@ -56,6 +56,9 @@ internal static class InstanceRestorer
             case Unwinding.PartKey:
                 workflow.RestoreUnwinding(part.Json);
                 break;
+            case PartKeys.HandledFailure:
+                workflow.HandledFailure = RuntimeJson.Deserialize<string>(part.Json);
+                break;
             case PartKeys.Outputs:
                 workflow.Outputs = RuntimeJson.Deserialize<OutputRegister>(part.Json)!;
                 break;

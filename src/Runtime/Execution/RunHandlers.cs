@@ -51,7 +51,7 @@ internal static class Announcements
         var checkpoint = workflow.Checkpoint;
         if (workflow.Instance.Status != WorkflowStatus.Finished && checkpoint.NewIncidents.Count == 0)
             return;
-        var instance = workflow.Instance.ToInstance() with { Input = workflow.InputData };
+        var instance = workflow.Instance.ToInstance() with { Input = workflow.InputData, HandledFailure = workflow.HandledFailure };
         foreach (var announcer in workflow.ServiceProvider.GetServices<IRunAnnouncer>())
             foreach (var announcement in await announcer.AnnounceAsync(instance, checkpoint.NewIncidents))
                 checkpoint.PublishedEvents.Add(

@@ -108,12 +108,14 @@ public static class RuntimeServiceCollectionExtensions
         services.AddSingleton<IWorkflowPreviews, WorkflowPreviews>();
         services.AddSingleton<IDefinitionCatalog, DefinitionCatalog>();
         services.AddSingleton<IWorkflowInstances, WorkflowInstances>();
+        services.AddSingleton<IRunResults, RunWaits>();
         services.AddSingleton<IStartQueues, StartQueues>();
         services.AddSingleton<IRunHistory, RunHistory>();
         services.AddSingleton<IHttpWaits, HttpWaits>();
         services.AddSingleton<IEntryPoints, EntryPoints>();
         services.AddSingleton<IScheduleControl, ScheduleControl>();
-        services.AddSingleton<IWorkflowRuntime, WorkflowRuntime>();
+        services.AddSingleton<WorkflowRuntime>();
+        services.AddSingleton<IWorkflowRuntime>(provider => provider.GetRequiredService<WorkflowRuntime>());
         services.AddSingleton<IRunEvents>(provider => provider.GetRequiredService<RunEventHub>());
     }
 }

@@ -24,6 +24,7 @@ internal sealed class WorkflowInstances(RuntimeStore store) : IWorkflowInstances
         {
             Input = Values(parts, PartKeys.Input),
             Output = Values(parts, PartKeys.Output),
+            HandledFailure = HandledFailureAmong(parts),
             Tags = TagsAmong(parts.Select(part => part.Key)),
             Variables = parts.Where(part => part.Key.StartsWith(PartKeys.VariablePrefix, StringComparison.Ordinal))
                 .GroupBy(part => PartKeys.SplitVariable(part.Key).VariableId)
@@ -52,7 +53,12 @@ internal sealed class WorkflowInstances(RuntimeStore store) : IWorkflowInstances
             .ToListAsync(cancellationToken);
         var rows = await InstanceSelection.OrderBy(context.Instances.AsNoTracking().Where(row => ids.Contains(row.Id)), filter)
             .ToListAsync(cancellationToken);
-        return new Page<WorkflowInstance>(rows.ConvertAll(row => row.ToInstance()), total);
+        var marks = filter.RootsOnly
+            ? await context.Parts.AsNoTracking().Where(part => ids.Contains(part.InstanceId) && part.Key == PartKeys.HandledFailure)
+                .ToListAsync(cancellationToken)
+            : [];
+        var marksOf = marks.ToLookup(part => part.InstanceId);
+        return new(rows.ConvertAll(row => row.ToInstance() with { HandledFailure = HandledFailureAmong(marksOf[row.Id]) }), total);
     }
 
     public async Task<IReadOnlyList<WorkflowInstance>> WithFiringsAsync(
@@ -194,6 +200,9 @@ internal sealed class WorkflowInstances(RuntimeStore store) : IWorkflowInstances
 
         return found;
     }
+
+    internal static string? HandledFailureAmong(IEnumerable<InstancePart> parts) =>
+        parts.FirstOrDefault(part => part.Key == PartKeys.HandledFailure) is { } mark ? RuntimeJson.Deserialize<string>(mark.Json) : null;
 
     private static List<string> TagsAmong(IEnumerable<string> keys) => keys
         .Where(key => key.StartsWith(PartKeys.TagPrefix, StringComparison.Ordinal))

@@ -75,6 +75,10 @@ internal sealed partial class WorkflowRuntime(
         }
     }
 
+    /// <summary>Whether <see cref="WaitAsync"/> would return now. A run that cannot be executed counts too.</summary>
+    public async Task<bool> HasSettledAsync(string instanceId) =>
+        health.StuckBy(instanceId) is not null || await SettledAsync(instanceId, CancellationToken.None) is not null;
+
     private async Task<T> LimitStartsAsync<T>(Func<Task<T>> start, CancellationToken cancellationToken)
     {
         await _starting.WaitAsync(cancellationToken);

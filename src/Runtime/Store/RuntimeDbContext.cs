@@ -75,7 +75,7 @@ internal sealed class RuntimeDbContext(DbContextOptions<RuntimeDbContext> option
     private static void ConfigureInstances(Microsoft.EntityFrameworkCore.Metadata.Builders.EntityTypeBuilder<InstanceRow> table)
     {
         table.ToTable("Instances").Ignore(row => row.Input).Ignore(row => row.Output).Ignore(row => row.Variables);
-        table.Ignore(row => row.Tags);
+        table.Ignore(row => row.Tags).Ignore(row => row.HandledFailure);
         table.HasIndex(row => row.DefinitionId);
         table.HasIndex(row => row.CorrelationId).HasFilter("\"CorrelationId\" IS NOT NULL");
         table.HasIndex(row => row.ParentInstanceId).HasFilter("\"ParentInstanceId\" IS NOT NULL");

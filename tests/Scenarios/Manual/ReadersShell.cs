@@ -121,7 +121,7 @@ internal sealed partial class ReadersShell : IDisposable
     private async Task<Ended> RequestAsync(string[] options, string url)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, url);
-        foreach (var option in options.Chunk(2))
+        foreach (var option in options.Where(option => option != "--fail-with-body").Chunk(2))
         {
             if (option is ["-H", var header] && header.Split(": ") is [var name, var value])
             {
@@ -135,7 +135,10 @@ internal sealed partial class ReadersShell : IDisposable
         }
 
         using var http = _stage.Http();
+        http.Timeout = Timeout.InfiniteTimeSpan;
         using var answer = await http.SendAsync(request);
+        if (options.Contains("--fail-with-body"))
+            answer.EnsureSuccessStatusCode();
         return Printed(await answer.Content.ReadAsStringAsync());
     }
 

@@ -36,6 +36,10 @@ internal sealed record RunSummary(
     /// <summary>Why the run is suspended, or has ended without success.</summary>
     public string? Problem { get; init; }
 
+    /// <summary>The first failure that the workflow of a succeeded run has handled.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? HandledFailure { get; init; }
+
     /// <summary>A scheduled run that found no cluster to work on.</summary>
     public bool IsIdle { get; init; }
 
@@ -116,6 +120,8 @@ internal sealed record RunSummary(
         "succeeded" when IsIdle =>
             "It checked all clusters, and none needed a run. "
             + $"See its steps with: ./masterplan runs show {Run}{There}",
+        "succeeded" when HandledFailure is not null =>
+            $"The run has succeeded after a failure. See what happened with: ./masterplan runs show {Run}{There}",
         "succeeded" when Cluster.Length == 0 || Operation.Find(Definition) is null =>
             $"See what it did with: ./masterplan runs show {Run}{There}",
         "succeeded" when Changes == 0 => $"Nothing had to change. Next: {NextCommand}",

@@ -2,6 +2,8 @@ using Masterplan.Activities.Frames;
 using Masterplan.Activities.Runbooks;
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Clusters.Operations;
+using Masterplan.Runtime.Activities;
+using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Authoring.Verdicts;
@@ -40,6 +42,21 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
     /// <summary>The operations that the run's steps have started. Their changes count as the run's too.</summary>
     public IReadOnlyList<StartedOperation> Operations { get; init; } = [];
 
+    /// <summary>The workflow's outputs.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, object?>? Outputs { get; init; }
+
+    /// <summary>The last response that the workflow has written.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public HttpAnswer? Answer { get; init; }
+
+    /// <summary>The warnings, after a handled failure that none of them names.</summary>
+    [JsonIgnore]
+    public IEnumerable<string> Notices =>
+        Run.HandledFailure is { } failure && !Warnings.Any(warning => failure.Contains(warning, StringComparison.Ordinal))
+            ? Warnings.Prepend(failure)
+            : Warnings;
+
     [JsonIgnore]
     public IEnumerable<Incident> Open => Incidents.Where(incident => incident.ResolvedAt is null);
 
@@ -57,6 +74,9 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
                 return Run.Delay;
             if (Run.IsTimedOut)
                 return Incidents.Last(IsTimeLimit).Message;
+
+            if (Run.Status == "failed" && Incidents.FirstOrDefault(IsOwnVerdict) is { } verdict)
+                return verdict.Message;
 
             var incident = Open.FirstOrDefault() ?? Incidents.Reverse().FirstOrDefault();
             return incident is null
@@ -110,6 +130,11 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
 
     public static bool IsTimeLimit(Incident incident) => incident.ExceptionType == typeof(RunTimedOutException).FullName;
 
+    public static string Shortened(string text) => text.Length > MostOutput ? $"{text[..MostOutput]}…" : text;
+
+    private bool IsOwnVerdict(Incident incident) =>
+        incident.InstanceId == Run.Id && incident.ExceptionType == typeof(RunFailedException).FullName;
+
     private static JsonObject? JournalOf(ActivityExecutionRecord execution) =>
         execution.Payload is null ? null : JsonNode.Parse(execution.Payload) as JsonObject;
 
@@ -118,7 +143,7 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
         var values = execution.ActivityType.StartsWith("Masterplan.", StringComparison.Ordinal) ? null
             : execution.ActivityType == "Elsa.WriteLine" ? execution.Inputs : execution.Outputs;
         var text = values is null ? "" : string.Join("; ", ((JsonObject)JsonNode.Parse(values)!).Select(value => value.Value?.ToString()));
-        return text.Length == 0 ? null : text.Length > MostOutput ? $"{text[..MostOutput]}…" : text;
+        return text.Length == 0 ? null : Shortened(text);
     }
 
     private static RunStep Step(

@@ -5,7 +5,8 @@ using Masterplan.Runtime.Runs;
 namespace Masterplan.Host.Clusters.Runs;
 
 /// <summary>Reads a run with all its changes: its own, and those of the operations that it has started.</summary>
-internal sealed class RunDetails(IWorkflowInstances instances, IRunHistory history, ChangeLog log, IStartQueues queues)
+internal sealed class RunDetails(
+    IWorkflowInstances instances, IRunHistory history, IRunResults results, ChangeLog log, IStartQueues queues)
 {
     public async Task<RunDetail> ReadAsync(string run, CancellationToken token) =>
         await OfAsync(await RunDetail.ReadTreeAsync(history, run, token), token);
@@ -24,7 +25,16 @@ internal sealed class RunDetails(IWorkflowInstances instances, IRunHistory histo
             operations.Add(new(started.Run, started.Changes.Count, started.Problem));
         }
 
-        return RunDetail.Of(tree, changes) with { Operations = operations, Queued = await QueuedAsync(tree, token) };
+        var detail = RunDetail.Of(tree, changes) with { Operations = operations, Queued = await QueuedAsync(tree, token) };
+        if (await results.FindAsync(detail.Run.Id, token) is not { } kept)
+            return detail;
+
+        return detail with
+        {
+            Run = detail.Run with { HandledFailure = detail.Run.IsOver ? RunLine.HandledFailureOf(kept.Run) : null },
+            Outputs = kept.Run.Output.Count > 0 ? kept.Run.Output : null,
+            Answer = kept.LastAnswer,
+        };
     }
 
     /// <summary>

@@ -37,6 +37,10 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsTimedOut { get; init; }
 
+    /// <summary>The first failure that the workflow of a succeeded run has handled.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? HandledFailure { get; init; }
+
     /// <summary>The run has not begun, and waits for its turn.</summary>
     public bool IsQueued { get; init; }
 
@@ -70,6 +74,7 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
         { SkippedBecause: not null } => "skipped",
         { IsIdle: true } => "nothing to do",
         { IsTimedOut: true } => "timed out",
+        { HandledFailure: not null } => "succeeded after a failure",
         { IsQueued: true, IsPaused: false } => "queued",
         _ => Status,
     };
@@ -95,8 +100,12 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
             Cloud = CloudName.OfRunName(run.Name),
             DueAt = isLate || skippedBecause is not null ? firing!.DueAt : null,
             SkippedBecause = skippedBecause,
+            HandledFailure = HandledFailureOf(run),
         };
     }
+
+    public static string? HandledFailureOf(WorkflowInstance run) =>
+        run.SubStatus == WorkflowSubStatus.Finished ? run.HandledFailure : null;
 
     /// <summary>The run that stands for a cluster where only one is named.</summary>
     public static RunLine? Primary(IEnumerable<RunLine> runs) =>
@@ -168,9 +177,11 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
     }
 }
 
-/// <summary><c>run</c>, <c>events</c> and <c>cluster</c> are for programs, <c>page</c> and <c>viewer</c> for people.</summary>
+/// <summary><c>page</c> and <c>viewer</c> are for people, the others for programs.</summary>
 internal sealed record RunLinks(string Run, string Events, string Page, string Viewer, string? Cluster)
 {
+    public string Result => $"{Run}/result";
+
     public static RunLinks Of(string run, string? cluster = null) => new(
         $"/api/runs/{run}",
         $"/api/runs/{run}/events",

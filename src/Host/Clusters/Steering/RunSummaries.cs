@@ -44,6 +44,7 @@ internal sealed class RunSummaries(
             Blocked = detail.Blocked,
             Missed = detail.Missed,
             Problem = detail.Problem,
+            HandledFailure = detail.Run.HandledFailure,
             IsTimedOut = detail.Run.IsTimedOut,
             IsCleaningUp = detail.IsCleaningUp,
             IsIdle = detail.Run.IsIdle,

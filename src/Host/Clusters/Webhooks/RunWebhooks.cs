@@ -76,12 +76,15 @@ internal sealed record WebhookNotice(string Event, string Run, string Workflow, 
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
+    public string? HandledFailure { get; init; }
+
     public static WebhookNotice OfEnd(WorkflowInstance run, Incident? cause)
     {
         var status = RunLine.StatusOf(run);
-        return Of(run, status, cause is null ? null
+        var notice = Of(run, status, cause is null ? null
             : new(cause.DisplayName, null, cause.Message, Hints.Apply($"See what happened with: ./masterplan runs show {run.Id}")),
             run.FinishedAt!.Value);
+        return notice with { HandledFailure = RunLine.HandledFailureOf(run) };
     }
 
     public static WebhookNotice OfIncident(WorkflowInstance run, WorkflowInstance instance, Incident incident) => Of(

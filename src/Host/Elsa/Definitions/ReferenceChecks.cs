@@ -18,6 +18,7 @@ internal static partial class ReferenceChecks
     [
         ("Elsa.Fault", "message"),
         ("Elsa.WriteLine", "text"),
+        ("Masterplan.FailRun", "message"),
         ("Masterplan.Notify", "subject"),
         ("Masterplan.Notify", "message"),
         ("Masterplan.Notify", "cause"),

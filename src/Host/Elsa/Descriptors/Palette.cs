@@ -11,8 +11,8 @@ internal static class Palette
     /// <summary>Steps of our operations that are useful on their own.</summary>
     private static readonly string[] AlsoGeneral =
     [
-        "AcquireDisruptionLock", "Always", "BackupEtcd", "CheckHealth", "CordonNode", "DrainNode", "LimitRunTime", "NoteBaseline",
-        "Notify", "PassGate", "RebootNode", "ReleaseDisruptionLock", "RunOperation", "SaveJournal",
+        "AcquireDisruptionLock", "Always", "BackupEtcd", "CheckHealth", "CordonNode", "DrainNode", "FailRun", "LimitRunTime",
+        "NoteBaseline", "Notify", "PassGate", "RebootNode", "ReleaseDisruptionLock", "RunOperation", "SaveJournal",
         "UncordonNode", "WaitForApproval", "WaitForControlPlane",
     ];
 

@@ -42,7 +42,7 @@ internal static class ExecutionEndpoints
         context.Concerns(request.CorrelationId, id);
         context.Response.Headers["x-elsa-workflow-instance-id"] = id;
         context.Response.Headers["x-elsa-workflow-cannot-start"] = bool.FalseString;
-        return ElsaJson.Json(new { WorkflowState = await instances.StateAsync(id, context.RequestAborted) });
+        return new LateJson(async () => new { WorkflowState = await instances.StateAsync(id, context.RequestAborted) });
     }
 
     private static async Task<IResult> DispatchAsync(string definitionId, HttpContext context, Starter starter, IWorkflowRuntime runtime)
@@ -66,6 +66,12 @@ internal static class ExecutionEndpoints
         context.Concerns(start.CorrelationId, string.Join(' ', ids));
         return ElsaJson.Json(new { WorkflowInstanceIds = ids });
     }
+}
+
+/// <summary>It is read when it is sent, so it is current after a caller's wait.</summary>
+internal sealed record LateJson(Func<Task<object>> ReadAsync) : IResult
+{
+    public async Task ExecuteAsync(HttpContext httpContext) => await ElsaJson.Json(await ReadAsync()).ExecuteAsync(httpContext);
 }
 
 internal sealed record ExecuteRequest(
@@ -143,11 +149,11 @@ internal sealed class FirstExecution(IWorkflowRuntime runtime, IWorkflowInstance
         longest,
         cancellationToken);
 
-    public Task<string> ResumeAsync(string instanceId, string bookmarkId, Dictionary<string, object?> input, TimeSpan? longest,
+    public Task<string> ResumeAsync(string instanceId, string bookmarkId, Dictionary<string, object?> input,
         CancellationToken cancellationToken) => AwaitAsync(
         async () => (instanceId, HasSettled: !await runtime.TriggerBookmarkAsync(bookmarkId, input, cancellationToken)),
         bookmarkId,
-        longest,
+        longest: null,
         cancellationToken);
 
     private async Task<string> AwaitAsync(Func<Task<(string Id, bool HasSettled)>> begin, string? bookmark, TimeSpan? longest,

@@ -33,6 +33,7 @@ public sealed record Status(Tone Tone, string Text)
     {
         { Incidents: > 0, IsOver: false } or { Status: RunLine.Suspended } => Bad("suspended"),
         { IsIdle: true } => Idle(run.StatusText),
+        { HandledFailure: not null } => Warn(run.StatusText),
         { Status: "succeeded" } => Good("succeeded"),
         { Status: "failed" } => Bad(run.StatusText),
         { SkippedBecause: not null } => Warn(run.StatusText),

@@ -1,4 +1,5 @@
 using Masterplan.Host.Simulation.Checks;
+using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
@@ -29,7 +30,7 @@ internal static class FailureEvents
     private const string Workflow = "own-clean-up";
 
     public static EventKind Started { get; } =
-        new(Workflow, (scene, random) => StartAsync(scene, Drawing.Replace("false", random.OneOf(["false", "sleep 300"]))))
+        new(Workflow, (scene, random) => StartAsync(scene, Vary(random)))
         {
             NeedsHost = true,
             IsOutside = true,
@@ -45,15 +46,23 @@ internal static class FailureEvents
         return $"A person starts {Workflow}.";
     }
 
+    private static string Vary(Random random)
+    {
+        const string FailRun = """ "Masterplan.FailRun", "message": {"expression": {"type": "Literal", "value": "It has failed."} } """;
+        var drawing = Drawing.Replace("false", random.OneOf(["false", "sleep 300"]));
+        return random.Next(3) == 2 ? drawing.Replace("\"Elsa.End\"", FailRun) : drawing;
+    }
+
     private static T Get<T>(Scene scene)
         where T : notnull => scene.Host.Services.GetRequiredService<T>();
 
     private static void Watch(Scene scene, string id, string correction) => scene.Host.AfterWorking(seconds: 15, async () =>
     {
         var instances = Get<IWorkflowInstances>(scene);
-        if ((await instances.GetAsync(id)).FinishedAt is not null)
+        if (await instances.GetAsync(id) is { FinishedAt: not null } run)
         {
             Check(scene, (await instances.JournalAsync(id, new() { ActivityIds = ["Always", "Undo", "Report"] })).Items);
+            CheckResult(scene, run, (await instances.JournalAsync(id, new() { ActivityIds = ["Handled"] })).Items);
             return;
         }
 
@@ -65,6 +74,17 @@ internal static class FailureEvents
 
         Watch(scene, id, correction);
     });
+
+    private static void CheckResult(Scene scene, WorkflowInstance run, IReadOnlyList<JournalEntry> ofPathForFailure)
+    {
+        if (run.SubStatus != WorkflowSubStatus.Finished || ofPathForFailure is not [var handling, ..])
+            return;
+
+        if (handling.ActivityType != "Elsa.End")
+            scene.Break(Promise.Success, $"The run of {Workflow} has succeeded after 'Fail run'.");
+        else if (run.HandledFailure is null)
+            scene.Break(Promise.Success, $"The run of {Workflow} has succeeded, and hides its failure.");
+    }
 
     private static void Check(Scene scene, IReadOnlyList<JournalEntry> journal)
     {

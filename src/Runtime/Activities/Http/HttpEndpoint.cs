@@ -40,7 +40,8 @@ public sealed class HttpEndpoint : Activity<object?>, ITrigger, IOffersOutcomes
         Options = new[] { "Viewer", "Operator", "Admin" })]
     public Input<string> Policy { get; set; } = new("Operator");
 
-    [Input(Description = "How long a caller waits for the response before it gets the run's ID. Default: five seconds.")]
+    [Input(Description = "How long a caller waits for the response before it gets the run's ID, at most six hours. "
+        + "Empty: five seconds, or until a step has to wait.")]
     public Input<TimeSpan?> RequestTimeout { get; set; } = new(new Expression("Literal", null));
 
     [Input(Description = "The largest request, in bytes.", Category = "Upload")]
@@ -154,11 +155,14 @@ public sealed class HttpEndpoint : Activity<object?>, ITrigger, IOffersOutcomes
             ?? throw new FaultException(
                 "NoRequest", "HTTP", "Resume", $"'{context.DisplayName}' waits for a request, but was resumed in another way.");
         context.WorkflowExecutionContext.SetProperty(HttpRequestData.PropertyKey, request.Id);
+        if (context.WasResumed)
+            context.WorkflowExecutionContext.SetProperty(KeptAnswer.LaterKey, request.Id);
+
         var broken = HttpLimits.Broken(this, context, request);
         if (broken is not null && !Exposed.Contains(broken))
         {
-            context.GetRequiredService<IHttpAnswers>().Give(
-                request.Id, new HttpAnswer(HttpLimits.StatusOf(broken), "text/plain", broken, new Dictionary<string, string>()));
+            var refusal = new HttpAnswer(HttpLimits.StatusOf(broken), "text/plain", broken, new Dictionary<string, string>());
+            KeptAnswer.TryGive(context, request.Id, refusal);
             throw new FaultException("Refused", "HTTP", "Limit", $"{broken}: {request.Method} {request.Path}.");
         }
 

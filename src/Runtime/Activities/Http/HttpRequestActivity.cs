@@ -6,7 +6,7 @@ namespace Masterplan.Runtime.Activities.Http;
 
 /// <summary>
 /// Retries transient failures if a resilience strategy is set. Attempts are stored, and waits are bookmarks. If the process dies during a
-/// request, the request is sent again.
+/// request, the request is sent again, with the same Idempotency-Key.
 /// </summary>
 public abstract class HttpRequestActivity : Activity, IResilient, IHidesSecrets
 {
@@ -64,6 +64,8 @@ public abstract class HttpRequestActivity : Activity, IResilient, IHidesSecrets
 
     private protected abstract ValueTask EndAsync(ActivityExecutionContext context, HttpReply reply);
 
+    private protected abstract IEnumerable<int> ListedCodes(ActivityExecutionContext context);
+
     protected override ValueTask ExecuteAsync(ActivityExecutionContext context) => SendAsync(context);
 
     private async ValueTask SendAsync(ActivityExecutionContext context)
@@ -88,14 +90,24 @@ public abstract class HttpRequestActivity : Activity, IResilient, IHidesSecrets
             context.AddExecutionLogEntry("Unanswered", reply.Summary);
         SetOutputs(context, reply);
         await EndAsync(context, reply);
+        if (HttpVerdict.IsError(reply.StatusCode) && !IsExpected(context, reply))
+            context.WorkflowExecutionContext.NoteHandledFailure($"The step '{context.DisplayName}' failed: {reply.Summary}");
     }
+
+    /// <summary>A listed 404 or 409 is an answer to a question. A server's error is a failure, also with a port of its own.</summary>
+    private bool IsExpected(ActivityExecutionContext context, HttpReply reply) =>
+        !reply.IsTransient && ListedCodes(context).Contains(reply.StatusCode!.Value);
 
     private HttpCall Call(ActivityExecutionContext context, HttpValues values)
     {
         var headers = values.Headers(RequestHeaders, ContentType);
         headers.Remove(HttpHeader.ContentType, out var type);
         var url = values.Address(Url);
-        return new(HttpValues.NamesSecret(Url) ? Url.Get(context)! : url, values.Text(Method!) ?? Method.Get(context))
+        var method = values.Text(Method!) ?? Method.Get(context);
+        if (method.ToUpperInvariant() is not ("GET" or "HEAD" or "OPTIONS"))
+            headers.TryAdd("Idempotency-Key", $"{context.WorkflowExecutionContext.Id}-{context.Id}");
+
+        return new(HttpValues.NamesSecret(Url) ? Url.Get(context)! : url, method)
         {
             Url = url,
             Body = values.Body(Content, type),
@@ -138,8 +150,10 @@ internal static partial class SecretNames
 {
     private const string Hidden = "***";
 
+    public static bool IsSecret(string name) => Secret().IsMatch(name);
+
     public static Dictionary<string, string> Hide(IEnumerable<KeyValuePair<string, string>> values) =>
-        values.ToDictionary(pair => pair.Key, pair => Secret().IsMatch(pair.Key) ? Hidden : pair.Value);
+        values.ToDictionary(pair => pair.Key, pair => IsSecret(pair.Key) ? Hidden : pair.Value);
 
     /// <summary>Removes user and password, and hides the values of the query.</summary>
     public static string Hide(Uri url)

@@ -53,6 +53,9 @@ public sealed class SendHttpRequest : HttpRequestActivity, IReadsDefinition, IGi
         ExpectedStatusCodes = cases;
     }
 
+    private protected override IEnumerable<int> ListedCodes(ActivityExecutionContext context) =>
+        ExpectedStatusCodes.Select(candidate => candidate.StatusCode);
+
     private protected override async ValueTask EndAsync(ActivityExecutionContext context, HttpReply reply)
     {
         var next = reply switch
@@ -65,10 +68,7 @@ public sealed class SendHttpRequest : HttpRequestActivity, IReadsDefinition, IGi
                     : UnmatchedStatusCode,
         };
         if (next is null && HttpVerdict.IsError(reply.StatusCode))
-        {
-            var expected = ExpectedStatusCodes.Select(candidate => candidate.StatusCode);
-            HttpVerdict.WarnOrStop(context, reply, HttpVerdict.PortOf(reply, expected));
-        }
+            HttpVerdict.WarnOrStop(context, reply, HttpVerdict.PortOf(reply, ListedCodes(context)));
 
         await context.ScheduleOrCompleteAsync(next, OnChildCompletedAsync);
     }
@@ -114,6 +114,8 @@ public sealed class FlowSendHttpRequest : HttpRequestActivity, IOffersOutcomes, 
     private List<string>? WrittenCodes => ExpectedStatusCodes.Expression is { Type: "Literal" or "Object" } written
         ? [.. Values.Items(written.Value).Select(item => $"{item}")]
         : null;
+
+    private protected override IEnumerable<int> ListedCodes(ActivityExecutionContext context) => context.Get(ExpectedStatusCodes) ?? [];
 
     private protected override ValueTask EndAsync(ActivityExecutionContext context, HttpReply reply)
     {

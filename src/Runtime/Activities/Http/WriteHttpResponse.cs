@@ -33,8 +33,8 @@ public sealed class WriteHttpResponse : CodeActivity
         var answer = new HttpAnswer((int)context.Get(StatusCode), type, body?.Text ?? "", headers);
         var request = context.WorkflowExecutionContext.GetProperty<string>(HttpRequestData.PropertyKey)
             ?? HttpRequestData.Of(context)?.Id;
-        if (request is null || !context.GetRequiredService<IHttpAnswers>().Give(request, answer))
-            context.AddExecutionLogEntry("Unanswered", "No request waits for this response.");
+        if (!KeptAnswer.TryGive(context, request ?? "", answer))
+            context.AddExecutionLogEntry("Unanswered", "An earlier step has answered this request.");
     }
 }
 

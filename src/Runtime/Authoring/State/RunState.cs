@@ -76,6 +76,9 @@ internal static class PartKeys
     public const string Output = "o";
     public const string Properties = "p";
     public const string Outputs = "r";
+    public const string FirstAnswer = "a";
+    public const string LaterAnswer = "al";
+    public const string HandledFailure = "h";
     public const string ContextPrefix = "c|";
     public const string VariablePrefix = "v|";
     public const string TagPrefix = "t|";

@@ -52,6 +52,9 @@ public record WorkflowInstance
     /// <summary>Names that the host has given the run, in alphabetical order. Empty in lists.</summary>
     public IReadOnlyList<string> Tags { get; init; } = [];
 
+    /// <summary>The first failure after which the run has continued. Of all lists, only pages of roots have it.</summary>
+    public string? HandledFailure { get; init; }
+
     internal WorkflowInstance ToInstance() => new(this);
 }
 

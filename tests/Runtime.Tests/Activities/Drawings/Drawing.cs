@@ -86,6 +86,7 @@ internal enum Kind
     End,
     Always,
     Limited,
+    FailRun,
 }
 
 /// <summary>The plan has the outcomes of each execution, as in <c>Again,Yes+Done</c>. Its last entry repeats.</summary>
@@ -113,6 +114,7 @@ internal sealed record Step(string Id, Kind Kind, string Mode = "None", string P
             Kind.ForEach => Activity("Elsa.ForEach", Id, ("items", Literal(new JsonArray(1, 2))), ("body", Body!.ToJson($"Chart{Id}"))),
             Kind.Always or Kind.Limited =>
                 Always(Id, Body!.ToJson($"Chart{Id}"), CleanUp?.ToJson($"CleanUp{Id}"), Kind == Kind.Limited ? "1d" : ""),
+            Kind.FailRun => Activity("Masterplan.FailRun", Id, ("message", Literal("No"))),
             Kind.Break or Kind.End => Activity($"Elsa.{Kind}", Id),
             _ => Activity("Test.PlannedStep", Id, ("plan", Literal(Plan)), ("failsOnce", Literal(Kind == Kind.Fault))),
         };

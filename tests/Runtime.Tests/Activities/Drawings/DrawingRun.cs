@@ -26,7 +26,7 @@ internal sealed class DrawingRun(TestRuntime runtime, string id, int seed, doubl
             if (_isIdle)
                 await ContinueAsync(_trace.ChooseWaiting());
             await ExecuteUntilCrashAsync();
-            if (_isIdle && _trace.Entries is not [.., "finished"])
+            if (_isIdle && _trace.Entries is not [.., "finished" or "failed"])
                 await EndCancelledChildrenAsync();
         }
 

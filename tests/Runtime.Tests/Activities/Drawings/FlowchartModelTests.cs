@@ -45,12 +45,12 @@ public sealed class FlowchartModelTests
     private static Task CompareAsync(int firstSeed) => CompareAsync(
         Enumerable.Range(firstSeed, Batch),
         DrawingGenerator.Of,
-        [.. Enum.GetNames<Kind>().Except(["Always", "Limited"]), "None", "Stream", "Merge", "Converge", "Race", "Cascade", "stuck", "bypassed"]);
+        [.. Enum.GetNames<Kind>().Except(["Always", "Limited", "FailRun"]), "None", "Stream", "Merge", "Converge", "Race", "Cascade", "stuck", "bypassed"]);
 
     private static Task CompareFailuresAsync(int firstSeed, int count) => CompareAsync(
         Enumerable.Range(firstSeed, count),
         DrawingGenerator.WithFailures,
-        ["clean-up when Done", "clean-up when Failed", "clean-up when Timed out", "clean-up when cancelled"]);
+        ["clean-up when Done", "clean-up when Failed", "clean-up when Timed out", "clean-up when cancelled", "FailRun", "failure in a clean-up"]);
 
     private static async Task CompareAsync(IEnumerable<int> seeds, Func<int, Drawing> draw, string[] situations)
     {

@@ -41,9 +41,13 @@ internal sealed class MemoryRun
             else
                 await ContinueAsync(workflow, invoker, trace.ChooseWaiting());
             var unwinder = new RunUnwinder(workflow, invoker, Get<RuntimeStore>());
-            while (unwinder.NextBody is { } body)
-                await unwinder.EndAsync(body);
-            await unwinder.SettleAsync();
+            do
+            {
+                while (unwinder.NextBody is { } body)
+                    await unwinder.EndAsync(body);
+                await unwinder.SettleAsync();
+            }
+            while (unwinder.NextBody is not null && workflow.FinishReason == FinishReason.None);
             Commit(workflow, trace);
             if (crashes.NextDouble() < crashChance)
                 workflow = Restore(workflow.BookmarkList);

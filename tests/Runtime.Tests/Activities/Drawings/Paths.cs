@@ -44,7 +44,7 @@ internal sealed class Paths
     public bool LeadsAround(string join, Line line)
     {
         var ahead = From(line.To, _ => true);
-        return ahead.Overlaps(From(join, _ => true)) || ahead.Any(step => _drawing[step].Kind is Kind.End or Kind.Break);
+        return ahead.Overlaps(From(join, _ => true)) || ahead.Any(step => _drawing[step].Kind is Kind.End or Kind.Break or Kind.FailRun);
     }
 
     private bool IsReturn(Line line, string step) => line.To == step && _back.Contains(line);

@@ -13,12 +13,15 @@ internal sealed class RunModel
     private readonly List<Visit> _leaving = [];
 
     private readonly Dictionary<string, int> _executions = [];
+    private readonly ChartModel _root;
     private int _visits;
+    private bool _hasFailed;
 
     public RunModel(Drawing drawing, int seed)
     {
         var random = new Random(seed);
-        new ChartModel(drawing, this, owner: null).Begin();
+        _root = new ChartModel(drawing, this, owner: null);
+        _root.Begin();
         while (_queue.Count + _waiting.Count > 0)
         {
             var next = _queue.Find(MayStart) ?? _waiting[random.Next(_waiting.Count)];
@@ -27,7 +30,7 @@ internal sealed class RunModel
             next.Do();
         }
 
-        Trace.Add("finished");
+        Trace.Add(_hasFailed ? "failed" : "finished");
     }
 
     /// <summary>The steps in the order in which they complete, wait (?) or have an incident (!).</summary>
@@ -96,6 +99,8 @@ internal sealed class RunModel
             Incident(visit);
         else if (step.Kind == Kind.Fault)
             Fail(visit);
+        else if (step.Kind == Kind.FailRun)
+            FailRun(visit);
         else if (step.Kind is Kind.Wait or Kind.Child)
             Wait(visit, '?', () => Complete(visit));
         else if (step.Kind == Kind.ForEach)
@@ -121,6 +126,20 @@ internal sealed class RunModel
             Complete(visit, ["Failed"]);
         else
             EndBody(taker, "Failed");
+    }
+
+    /// <summary>Only clean-ups continue, also the one that contains the step.</summary>
+    private void FailRun(Visit visit)
+    {
+        var isInCleanUp = visit.Path.Any(one => one.IsCleaningUp);
+        Trace.Add($"{visit.Step.Id}!");
+        _hasFailed = true;
+        _root.Cancel(_ => true);
+        if (!isInCleanUp)
+            return;
+
+        Marks.Add("failure in a clean-up");
+        Complete(visit);
     }
 
     /// <summary>A person retries a step that fails once, and skips all others.</summary>

@@ -29,7 +29,7 @@ internal sealed class RunTrace(int seed)
         _waiting.Remove(waited!);
         switch (happened.EventName)
         {
-            case "Suspended" or "Faulted":
+            case "Suspended" or "Faulted" when happened.ActivityType != "Elsa.Workflow":
                 _waiting.Add(happened);
                 Entries.Add(happened.ActivityId + (happened.EventName == "Faulted" ? '!' : '?'));
                 break;
@@ -38,6 +38,10 @@ internal sealed class RunTrace(int seed)
                 break;
             case "Canceled" when waited?.Data?.GetValueOrDefault("childInstanceId") is string child:
                 CancelledChildren.Enqueue(child);
+                break;
+            case "WorkflowFaulted":
+                _waiting.Clear();
+                Entries.Add("failed");
                 break;
             case "WorkflowFinished":
                 Entries.Add("finished");

@@ -1,0 +1,122 @@
+using Masterplan.Host.Access;
+using Masterplan.Host.Clusters.Runs;
+using Masterplan.Host.Elsa.Requests;
+using Masterplan.Host.Elsa.Runs;
+using Masterplan.Runtime.Activities.Http;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Runs;
+
+namespace Masterplan.Host.Api;
+
+/// <summary>
+/// Answers the requests to a user's workflow. Unless its author or its caller asks for a wait, a request ends when a step has to wait.
+/// </summary>
+internal sealed class RunAnswers(
+    IHttpAnswers answers,
+    IWorkflowRuntime runtime,
+    IRunResults kept,
+    FirstExecution first,
+    WaitingCallers callers,
+    RunResultReader results)
+{
+    public Task<IResult> StartAsync(HttpContext context, WebhookCall call, StartRequest start, TimeSpan? timeout, string? cluster)
+    {
+        var caller = new Caller(call.Request.Id, call.IsOfKnownSender, new(), cluster, start.TriggerActivityId);
+        return (PreferredWait.Of(context.Request) ?? timeout) is { } longest
+            ? PatientlyAsync(context, caller, longest, () => runtime.StartAsync(start, context.RequestAborted))
+            : PromptlyAsync(context, caller, () => first.StartAsync(start, context.RequestAborted));
+    }
+
+    public Task<IResult> ResumeAsync(HttpContext context, WebhookCall call, string run, string bookmark, TimeSpan? timeout)
+    {
+        var caller = new Caller(call.Request.Id, call.IsOfKnownSender, new(call.Request.Id), Cluster: null, Trigger: null);
+        var input = call.Request.ToInput();
+        return (PreferredWait.Of(context.Request) ?? timeout) is { } longest
+            ? PatientlyAsync(context, caller, longest, TriggerAsync)
+            : PromptlyAsync(context, caller, () => first.ResumeAsync(run, bookmark, input, context.RequestAborted));
+
+        async Task<string> TriggerAsync() => await runtime.TriggerBookmarkAsync(bookmark, input, context.RequestAborted)
+            ? run
+            : throw new RunStateException(run, $"Run '{run}' has just received another request for this step.");
+    }
+
+    private static IResult Written(HttpAnswer answer, HttpResponse response)
+    {
+        foreach (var (name, value) in answer.Headers)
+            response.Headers[name] = value;
+        return answer.Content.Length == 0 ? Results.StatusCode(answer.StatusCode)
+            : Results.Text(answer.Content, answer.ContentType, statusCode: answer.StatusCode);
+    }
+
+    private static object StateOf(WorkflowInstance run, string? cluster) =>
+        new { WorkflowInstanceId = run.Id, run.Status, run.SubStatus, Run = run.Id, Links = RunLinks.Of(run.Id, cluster) };
+
+    /// <summary>After a 5xx, Alertmanager repeats the delivery and gets the same run, and GitLab disables the webhook.</summary>
+    private static IResult Unanswered(WorkflowInstance run, Caller caller)
+    {
+        var status = run switch
+        {
+            { SubStatus: WorkflowSubStatus.Faulted } when !caller.IsKnownSender => StatusCodes.Status500InternalServerError,
+            { Status: WorkflowStatus.Finished } => StatusCodes.Status200OK,
+            _ => StatusCodes.Status202Accepted,
+        };
+        return ElsaJson.Json(StateOf(run, caller.Cluster), status);
+    }
+
+    /// <summary>A repeated request gets the first one's answer. A guessed key must not reveal the answer of another endpoint.</summary>
+    private static HttpAnswer? AnswerIn(KeptResult result, Caller caller)
+    {
+        var isRepeat = caller.Trigger is not null && result.First?.RequestId != caller.Request;
+        if (isRepeat && (caller.IsKnownSender || result.TriggerActivityId != caller.Trigger))
+            return null;
+
+        return caller.Awaited.In(result);
+    }
+
+    private async Task<IResult> PromptlyAsync(HttpContext context, Caller caller, Func<Task<string>> run)
+    {
+        using var expected = answers.Expect(caller.Request);
+        var running = run();
+        await Task.WhenAny(expected.Answer, running);
+        if (expected.Answer.IsCompleted)
+            return Written(await expected.Answer, context.Response);
+
+        var id = await running;
+        context.Concerns(caller.Cluster, id);
+        var result = await kept.FindAsync(id, context.RequestAborted) ?? throw new RunNotFoundException(id);
+        return AnswerIn(result, caller) is { } answer ? Written(answer, context.Response) : Unanswered(result.Run, caller);
+    }
+
+    private async Task<IResult> PatientlyAsync(HttpContext context, Caller caller, TimeSpan longest, Func<Task<string>> run)
+    {
+        if (callers.Enter(context) is { } refusal)
+            return refusal;
+
+        var expected = answers.Expect(caller.Request);
+        context.Response.RegisterForDispose(expected);
+        var id = await run();
+        context.Concerns(caller.Cluster, id);
+
+        var wait = new CallerWait([id], longest) { Answer = caller.Awaited, Early = expected.Answer };
+        return new LateResult(async http => await callers.WaitAsync(http, wait) ?? await AfterWaitAsync(http, caller, id, expected.Answer));
+    }
+
+    private async Task<IResult> AfterWaitAsync(HttpContext context, Caller caller, string run, Task<HttpAnswer> early)
+    {
+        context.Response.Headers.Link = $"<{RunLinks.Of(run).Result}>; rel=\"monitor\"";
+        if (early.IsCompleted)
+            return Written(await early, context.Response);
+
+        var (result, stored) = await results.ReadAsync(run, context.RequestAborted);
+        if (AnswerIn(stored, caller) is { } answer)
+            return Written(answer, context.Response);
+
+        return caller.IsKnownSender
+            ? Unanswered(stored.Run, caller)
+            : WaitFilter.Joined(context, result, StateOf(stored.Run, caller.Cluster));
+    }
+
+    /// <summary>The trigger is the endpoint that starts the run, and null for a later request.</summary>
+    private sealed record Caller(string Request, bool IsKnownSender, AwaitedAnswer Awaited, string? Cluster, string? Trigger);
+}
