@@ -9,6 +9,8 @@ namespace Masterplan.Scenarios.Runbooks;
 [Trait("Length", "long")]
 public sealed class WaitingCallerTests
 {
+    private static readonly object Upgrade = new { cluster = "demo", version = "v1.37.1" };
+
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
@@ -16,18 +18,20 @@ public sealed class WaitingCallerTests
     {
         await using var stage = new Stage();
         await stage.BootstrapAsync();
-        await stage.KubectlAsync("create", "deployment", "shop", "--image", "web:1");
-        var remote = await stage.ServeAsync(Token);
-        using var http = Pipeline(remote);
-        var upgrade = http.PostAsJsonAsync("workflows/cluster-upgrade", new { cluster = "demo", version = "v1.37.1" }, Token);
-        await stage.UntilAsync(async () => (await stage.KubectlAsync("get", "nodes")).Output.Contains("SchedulingDisabled"));
-        (await stage.KubectlAsync("create", "pdb", "strict", "--selector", "app=shop", "--min-available", "2")).ShouldSucceed();
+        using var http = Pipeline(await stage.ServeAsync(Token));
+        using var start = new HttpRequestMessage(HttpMethod.Post, "workflows/cluster-upgrade") { Content = JsonContent.Create(Upgrade) };
+        http.DefaultRequestHeaders.Add("Idempotency-Key", "build-17");
+        start.Headers.Add("Prefer", "wait=5");
+        await ReadAsync(await http.SendAsync(start, Token), HttpStatusCode.Accepted);
+        var ssh = $"/rehearsal/nodes/{(await stage.MachineAsync("demo-worker-1")).Address}/";
+        stage.Network.UnreachablePaths.Add(ssh);
 
-        var suspended = await ReadAsync(await upgrade, HttpStatusCode.InternalServerError);
+        var repeated = await http.PostAsJsonAsync("workflows/cluster-upgrade", Upgrade, Token);
 
+        var suspended = await ReadAsync(repeated, HttpStatusCode.InternalServerError);
         $"{suspended["result"]!["status"]}".ShouldBe("suspended");
-        $"{suspended["result"]!["problem"]}".ShouldContain("strict");
-        (await stage.KubectlAsync("delete", "pdb", "strict")).ShouldSucceed();
+        $"{suspended["result"]!["problem"]}".ShouldContain("demo-worker-1");
+        stage.Network.UnreachablePaths.Remove(ssh);
         var retried = await ReadAsync(await http.PostAsync($"api/runs/{suspended["run"]}/retry", null, Token), HttpStatusCode.OK);
         $"{retried["result"]!["status"]}".ShouldBe("succeeded");
     }
