@@ -68,7 +68,7 @@ public sealed class WaitForApproval : NamedClusterActivity, ISucceedsInPreview, 
     {
         ((ISucceedsInPreview)this).Succeed(scope.Context);
         Consequences.NoteQuestion(scope);
-        return scope.DescribeAsync($"The run waits for an approval: {scope.Context.GetText(Subject)}.");
+        return scope.DescribeAsync($"The run waits for an approval: {scope.Context.GetKnownText(Subject)}.");
     }
 
     void ISucceedsInPreview.Succeed(ActivityExecutionContext context) => context.Set(Decision, Approval.Approved);

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Coordination;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
@@ -14,13 +15,6 @@ namespace Masterplan.Activities.Upgrades;
 public sealed class RunOperation : NamedClusterActivity, ISucceedsInPreview, IGivesVerdict, IMayFail, ISafeguard
 {
     private const string Failed = "Failed";
-    private const string RunProperty = "Started";
-    private const string ProblemProperty = "Problem";
-
-    /// <summary>A suspended run that has taken this long may wait for a person for days.</summary>
-    private static readonly TimeSpan LongRun = TimeSpan.FromMinutes(30);
-
-    private static readonly TimeSpan SlowPause = TimeSpan.FromMinutes(2);
 
     [Required]
     [Input(
@@ -57,50 +51,20 @@ public sealed class RunOperation : NamedClusterActivity, ISucceedsInPreview, IGi
     };
 
     /// <summary>An operation that is still under way at the step's deadline has not failed.</summary>
-    bool ISafeguard.IsGuarding(ActivityExecutionContext context) => context.GetProperty<string>(RunProperty) is { Length: > 0 };
+    bool ISafeguard.IsGuarding(ActivityExecutionContext context) => OperationCall.IsUnderWay(context);
 
     protected override async Task<Progress> AttemptAsync(
         ActivityExecutionContext context, CancellationToken cancellationToken)
     {
-        var operations = context.GetService<IOperations>()
-            ?? throw new ConfigurationException(
-                "The step", "", "Only Masterplan's own server starts operations. Use 'Execute Workflow'.");
-        if (context.GetProperty<string>(RunProperty) is { Length: > 0 } run)
-            return await FollowAsync(
-                context, run, await operations.ReadAsync(run, cancellationToken), cancellationToken);
+        var call = new OperationCall(context, (run, problem) => End(context, run, problem));
+        if (OperationCall.IsUnderWay(context))
+            return await call.FollowAsync(context.Get(CancelIfSuspended), cancellationToken);
 
-        var workflow = context.WorkflowExecutionContext;
-        var request = new OperationRequest(
-            context.Get(Operation) ?? "",
-            ClusterOf(context),
-            InputsOf(context),
-            $"{workflow.Id}/{context.Id}",
-            $"run {workflow.Id}")
-        {
-            Step = (workflow.Id, context.Id),
-        };
+        var request = call.RequestFor(context.Get(Operation) ?? "", ClusterOf(context), InputsOf(context));
         var scope = await IsForNewClusterAsync(context, request, cancellationToken)
             ? null
             : await EnterAsync(context, cancellationToken);
-        try
-        {
-            if (scope is not null && operations.Disrupts(request.Operation))
-                await Freeze.PassAsync(scope);
-
-            var start = await operations.StartAsync(request, cancellationToken);
-            if (start.Run is null)
-                return Progress.NotYet(start.Obstacle);
-            context.SetProperty(RunProperty, start.Run);
-            return Progress.NotYet(Working(start.Run));
-        }
-        catch (ConfigurationException refused)
-        {
-            return End(context, "", refused.Message);
-        }
-        catch (NotYetException reason)
-        {
-            return Freeze.Wait(reason, context.Get(Deadline));
-        }
+        return await call.StartAsync(request, scope, cancellationToken);
     }
 
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
@@ -123,37 +87,11 @@ public sealed class RunOperation : NamedClusterActivity, ISucceedsInPreview, IGi
         return hasSpec && await registry.FindAsync(request.Cluster, cancellationToken) is null;
     }
 
-    private static string Working(string run) => $"Run '{run}' is under way";
-
-    private async Task<Progress> FollowAsync(
-        ActivityExecutionContext context, string run, OperationResult result, CancellationToken token)
-    {
-        // A cancelled run no longer says why it was suspended, so the problem is stored before the cancel.
-        var problem = context.GetProperty<string>(ProblemProperty);
-        if (result.IsOver)
-            return End(context, run, result.Problem.Length == 0 ? "" : problem ?? result.Problem);
-        if (!result.IsSuspended)
-            return Progress.NotYet(Working(run));
-        if (!context.Get(CancelIfSuspended))
-        {
-            context.MarkAsStop();
-            var pause = Spent(context) > LongRun ? SlowPause : (TimeSpan?)null;
-            return Progress.NotYet($"Run '{run}' is suspended: {result.Problem}", pause);
-        }
-
-        if (problem is null)
-            context.SetProperty(ProblemProperty, result.Problem);
-        else
-            await context.GetRequiredService<IClusterRuns>().CancelAsync(run, token);
-        return Progress.NotYet($"Run '{run}' is suspended, and will be cancelled");
-    }
-
     private Progress End(ActivityExecutionContext context, string run, string problem)
     {
         context.Set(Succeeded, problem.Length == 0);
         context.Set(Problem, problem);
         context.Set(RunId, run);
-        context.SetProperty(RunProperty, "");
         return problem.Length == 0 ? Progress.Done : Progress.No(new(Failed, problem) { Warns = true });
     }
 

@@ -18,6 +18,7 @@ namespace Masterplan.Activities.Diagnosis;
 
 /// <summary>
 /// Reads the logs of units and static pods that do not run, and the ports of etcd, on the nodes for which a step waits.
+/// For a step that waits for Kubernetes objects, it reads their pods and events.
 /// </summary>
 internal sealed class WaitDiagnosis(ClusterRegistry registry) : IWaitDiagnosis
 {
@@ -41,6 +42,9 @@ internal sealed class WaitDiagnosis(ClusterRegistry registry) : IWaitDiagnosis
             var cluster = ((NamedClusterActivity)context.Activity).ClusterOf(context);
             var scope = new ClusterScope(
                 context, await registry.PlanAsync(cluster, either.Token), either.Token);
+            if (context.Activity is ObjectSelection selection)
+                return await selection.ExplainAsync(scope);
+
             foreach (var node in Suspects(scope.Plan, waiting).Take(MostNodes))
             {
                 if (found.Count < MostLogs)
@@ -81,7 +85,7 @@ internal sealed class WaitDiagnosis(ClusterRegistry registry) : IWaitDiagnosis
         is ConfigureNode or PushManifest or InstallAddOns or JoinEtcd
         or WaitForNode or WaitForEtcdQuorum or WaitForApiServer or WaitForControlPlane or WaitForNodesReady
         or DrainAndUpgradeNode or RebootNode or RelaxWebhooks or UpgradePreflight
-        or BeginNodeTurn or WaitForNodeReturn;
+        or BeginNodeTurn or WaitForNodeReturn or WaitForCondition or DeleteObjects;
 
     /// <summary>The nodes that the wait names. Without a name, the control plane is missing.</summary>
     private static IEnumerable<string> Suspects(ClusterPlan plan, string waiting)

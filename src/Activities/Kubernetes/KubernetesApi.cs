@@ -96,12 +96,14 @@ public sealed class KubernetesApi(string server, HttpClient http) : IDisposable
         [.. ((await GetAsync(path, cancellationToken))?["items"] as JsonArray ?? []).OfType<JsonObject>()];
 
     /// <summary>In pages, so that a large cluster needs little memory. A kind that is not served has no items.</summary>
-    internal async IAsyncEnumerable<JsonObject> PagesAsync(string path, [EnumeratorCancellation] CancellationToken cancellationToken)
+    internal async IAsyncEnumerable<JsonObject> PagesAsync(
+        string path, [EnumeratorCancellation] CancellationToken cancellationToken, int size = 100)
     {
+        var separator = path.Contains('?') ? '&' : '?';
         var next = "";
         do
         {
-            var page = await GetAsync($"{path}?limit=100&continue={Uri.EscapeDataString(next)}", cancellationToken);
+            var page = await GetAsync($"{path}{separator}limit={size}&continue={Uri.EscapeDataString(next)}", cancellationToken);
             foreach (var item in (page?["items"] as JsonArray ?? []).OfType<JsonObject>())
                 yield return item;
 

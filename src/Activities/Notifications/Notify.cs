@@ -16,7 +16,7 @@ public sealed class Notify : DurableActivity, IMayFail
     [Input(DisplayName = "Message", Description = "The details, and what to do.", UIHint = InputUIHints.MultiLine, Order = -9)]
     public Input<string> Message { get; set; } = new("");
 
-    [Input(DisplayName = "Cluster", Description = "The cluster that it is about. Empty: the run's, if it has one.", Order = -8)]
+    [Input(DisplayName = "Cluster", Description = "The cluster that it is about. Empty: that of the loop or the run, if any.", Order = -8)]
     public Input<string> About { get; set; } = new("");
 
     [Input(DisplayName = "Cause", Order = -7,
@@ -53,6 +53,8 @@ public sealed class Notify : DurableActivity, IMayFail
     {
         var cluster = context.Get(About);
         if (string.IsNullOrEmpty(cluster))
+            cluster = Turn.ClusterOf(context);
+        if (cluster is null)
             context.TryGetWorkflowInput("Cluster", out cluster);
         var cause = context.GetText(Cause);
         return new(context.GetText(Subject), context.GetText(Message))

@@ -10,7 +10,7 @@ namespace Masterplan.Activities.Runbooks;
 [FlowNode(StepVerdict.Done, IMayFail.Port)]
 public abstract class ObjectSelection : ClusterActivity, IMayFail
 {
-    private const int MostObjects = 500;
+    private const int MostSelected = 500;
 
     [Required]
     [Input(DisplayName = "Kind", Order = -9,
@@ -35,7 +35,29 @@ public abstract class ObjectSelection : ClusterActivity, IMayFail
     private protected bool HasFilter(ActivityExecutionContext context) =>
         new[] { ObjectName, Label, Field }.Any(input => !string.IsNullOrWhiteSpace(context.Get(input)));
 
+    /// <summary>Says why the step's wait does not end. Empty if nothing was found.</summary>
+    internal async Task<string> ExplainAsync(ClusterScope scope)
+    {
+        var api = await scope.AnyApiServerAsync();
+        if ((await SelectAsync(scope, api)).Find(one => IsAwaited(scope, one.Live!)) is not { } awaited)
+            return "";
+
+        var trouble = await new ObjectTrouble(api, scope.CancellationToken).ReadAsync(awaited.Live!);
+        return new StepValues(scope.Context, scope.Cluster).Hide(trouble);
+    }
+
+    private protected virtual bool IsAwaited(ClusterScope scope, JsonObject live) => live.Field("metadata.deletionTimestamp") is not null;
+
     private protected async Task<List<FoundObject>> SelectAsync(ClusterScope scope, KubernetesApi api)
+    {
+        var found = await ReadAsync(scope, api).Take(MostSelected + 1).ToListAsync(scope.CancellationToken);
+        if (found.Count > MostSelected)
+            throw new StepInputException($"More than {MostSelected} objects match. Narrow the selection.");
+
+        return found;
+    }
+
+    private protected async IAsyncEnumerable<FoundObject> ReadAsync(ClusterScope scope, KubernetesApi api)
     {
         var values = new StepValues(scope.Context, scope.Cluster);
         var kind = await ObjectKind.FindAsync(api, values.GetName(Kind, "Kind"), scope.CancellationToken);
@@ -55,11 +77,8 @@ public abstract class ObjectSelection : ClusterActivity, IMayFail
             fields = $"metadata.name={name},{fields}".TrimEnd(',');
 
         var labels = Uri.EscapeDataString(values.GetSelector(Label, "Label"));
-        var query = $"limit={MostObjects + 1}&labelSelector={labels}&fieldSelector={Uri.EscapeDataString(fields)}";
-        var items = await api.ItemsAsync($"{kind.PathIn(space)}?{query}", scope.CancellationToken);
-        if (items.Count > MostObjects)
-            throw new StepInputException($"More than {MostObjects} {kind.Plural} match. Narrow the selection.");
-
-        return [.. items.Select(kind.Describe)];
+        var path = $"{kind.PathIn(space)}?labelSelector={labels}&fieldSelector={Uri.EscapeDataString(fields)}";
+        await foreach (var item in api.PagesAsync(path, scope.CancellationToken, size: 500))
+            yield return kind.Describe(item);
     }
 }

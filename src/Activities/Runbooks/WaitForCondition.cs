@@ -44,6 +44,12 @@ public sealed class WaitForCondition : ObjectSelection, IPreviewed, IGivesVerdic
         return Progress.Done;
     }
 
+    private protected override bool IsAwaited(ClusterScope scope, JsonObject live)
+    {
+        var condition = new StepValues(scope.Context, scope.Cluster).GetName(Condition, "Condition");
+        return condition == "delete" || ObstacleOf(live, condition) is not null;
+    }
+
     /// <summary>If the last attempt has failed, nothing is known about the condition.</summary>
     protected override async Task<Progress> ExpireAsync(
         ActivityExecutionContext context,
@@ -88,7 +94,7 @@ public sealed class WaitForCondition : ObjectSelection, IPreviewed, IGivesVerdic
             ObjectKey.Of(awaited.Content!, space), ApplyObjects.Owner, isAwaited: true);
     }
 
-    /// <summary>Null if the object meets the condition. It quotes no field, which could be a secret.</summary>
+    /// <summary>Null if the object meets the condition. It quotes only the status, because another field could be a secret.</summary>
     internal static string? ObstacleOf(JsonObject live, string condition)
     {
         var kind = $"{live["kind"]}";
@@ -106,7 +112,9 @@ public sealed class WaitForCondition : ObjectSelection, IPreviewed, IGivesVerdic
         if (parts[0] is ['.', .. var path])
         {
             var value = path.Split('.').Aggregate((JsonNode?)live, (node, name) => (node as JsonObject)?[name]);
-            return Is(value, wanted) ? null : $"does not have {condition}";
+            var isShown = path.StartsWith("status.", StringComparison.Ordinal) && value is JsonValue;
+            var difference = isShown ? $"has {parts[0]}={value}, not {wanted}" : $"does not have {condition}";
+            return Is(value, wanted) ? null : difference;
         }
 
         var conditions = (status?["conditions"] as JsonArray ?? []).OfType<JsonObject>();

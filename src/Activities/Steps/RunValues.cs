@@ -2,13 +2,26 @@ using Masterplan.Runtime.Json;
 
 namespace Masterplan.Activities.Steps;
 
-/// <summary>Expands ${input:NAME} and ${variable:NAME} in inputs that people see. A secret's reference stays text.</summary>
+/// <summary>Expands references to inputs, variables and outputs in inputs that people see. A secret's reference stays text.</summary>
 internal static class RunValues
 {
     public static string GetText(this ActivityExecutionContext context, Input<string> input)
     {
         var text = context.Get(input) ?? "";
         return input.IsWritten() ? Expand(text, reference => context.ValueOf(reference).ToString()) : text;
+    }
+
+    /// <summary>For a plan, in which earlier steps may have left values unset. Such a text keeps its references.</summary>
+    public static string GetKnownText(this ActivityExecutionContext context, Input<string> input)
+    {
+        try
+        {
+            return context.GetText(input);
+        }
+        catch (StepInputException)
+        {
+            return context.Get(input) ?? "";
+        }
     }
 
     /// <summary>For an input that is JSON text, or an object.</summary>
@@ -22,6 +35,9 @@ internal static class RunValues
     /// <summary>After a wait, an Elsa server returns a variable as JSON, whatever its type was.</summary>
     public static JsonNode ValueOf(this ActivityExecutionContext context, ValueReference reference)
     {
+        if (reference.IsOutput)
+            return OutputOf(context, reference);
+
         object? value;
         if (reference.Source == "variable")
             value = context.GetVariable<object>(reference.Name);
@@ -30,6 +46,17 @@ internal static class RunValues
 
         return JsonSerializer.SerializeToNode(value)
             ?? throw new StepInputException($"The {reference.Source} '{reference.Name}' has no value in this run.");
+    }
+
+    private static JsonNode OutputOf(ActivityExecutionContext context, ValueReference reference)
+    {
+#if ELSA
+        throw new StepInputException($"{reference} needs Masterplan's own server. Bind the output to a variable.");
+#else
+        return context.TryGetReferredOutput(reference.Name, out var value, out var fault)
+            ? JsonSerializer.SerializeToNode(value)!
+            : throw new StepInputException(fault);
+#endif
     }
 
     private static string Expand(string text, Func<ValueReference, string> textOf) =>

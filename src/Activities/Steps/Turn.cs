@@ -41,7 +41,18 @@ internal static class Turn
 
     public static string? NodeOf(ActivityExecutionContext context) => Find(context, NodeKey);
 
-    public static string? ClusterOf(ActivityExecutionContext context) => Find(context, ClusterKey);
+    /// <summary>That of the innermost 'For each node' or 'For each cluster' around this step.</summary>
+    public static string? ClusterOf(ActivityExecutionContext context)
+    {
+        if (context.ParentActivityExecutionContext is not { } owner)
+            return null;
+
+#if !ELSA
+        if (NameLoop.NameFor(context) is { } cluster)
+            return cluster;
+#endif
+        return owner.GetProperty<string>(ClusterKey) ?? ClusterOf(owner);
+    }
 
     /// <summary>The turns around this step in its own workflow, from the innermost.</summary>
     public static IEnumerable<ActivityExecutionContext> Around(ActivityExecutionContext context)

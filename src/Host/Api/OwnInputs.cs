@@ -22,7 +22,7 @@ internal static class OwnInputs
     {
         var root = workflow.Document["root"] as JsonObject ?? [];
         var named = ClusterSteps.Named(root).ToList();
-        if (named.Contains(cluster))
+        if (named.Contains(cluster) || ClusterSteps.Loops(root).Any())
             yield break;
 
         var names = string.Join(" or ", named.Select(name => $"'{name}'"));

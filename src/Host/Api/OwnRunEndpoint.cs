@@ -46,10 +46,12 @@ internal static class OwnRunEndpoint
         var same = waitsItsTurn ? null : await FindSameAsync(services.GetRequiredService<IWorkflowInstances>(), start, token);
         var id = same ?? await services.GetRequiredService<IWorkflowRuntime>().StartAsync(start, token);
         context.Concerns(name, id);
+        var known = await services.GetRequiredService<ClusterRegistry>().ListAsync(token);
+        var visited = ClusterSteps.Visited(workflow.Document["root"], known.Select(cluster => cluster.Name));
         return new(id, Rejoined: same is not null)
         {
             Queued = await queues.DescribeWaitAsync(id, token),
-            OtherClusters = OwnInputs.OtherClusters(workflow, name),
+            OtherClusters = [.. OwnInputs.OtherClusters(workflow, name).Union(visited).Except([name])],
         };
     }
 

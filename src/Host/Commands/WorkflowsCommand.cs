@@ -24,6 +24,8 @@ internal static class WorkflowsCommand
             .Changing((host, parsed, token) => ChooseAsync(host, parsed, "shipped", token)),
         new Command("keep", "Keep your version. The notice returns when a release changes the workflow again.") { Id, CommonOptions.Server }
             .Asking((host, parsed, token) => ChooseAsync(host, parsed, "keep", token)),
+        TemplateCommands.List(),
+        TemplateCommands.New(),
         WorkflowFileCommands.Export(),
         WorkflowFileCommands.Check(),
         WorkflowFileCommands.Apply(),

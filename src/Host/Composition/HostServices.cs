@@ -64,6 +64,7 @@ internal static class HostServices
         .AddSingleton<IStepSecrets, Clusters.Runbooks.StepSecrets>()
         .AddSingleton<ICannedResponses, Clusters.Runbooks.CannedResults>()
         .AddSingleton<Activities.Runbooks.ICannedPrograms, Clusters.Runbooks.CannedResults>()
+        .AddSingleton<Activities.Runbooks.ICannedObjects, Clusters.Runbooks.CannedResults>()
         .AddRunEndings()
         .AddSelftest()
         .AddSingleton<HealthRequests>()

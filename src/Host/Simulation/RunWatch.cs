@@ -3,6 +3,7 @@ using Masterplan.Activities.Approvals;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Runbooks;
 using Masterplan.Activities.Upgrades;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Simulation.Events;
@@ -22,7 +23,7 @@ internal sealed class RunWatch(string cluster, TimeProvider clock)
     /// These wait for a time, a person or another run, and lose nothing if the host sleeps.
     /// </summary>
     private static readonly string[] Patient =
-        [nameof(LetSoak), nameof(WaitForApproval), nameof(CheckHealth), nameof(RunOperation)];
+        [nameof(LetSoak), nameof(WaitForApproval), nameof(CheckHealth), nameof(RunOperation), nameof(SetPoolSize)];
 
     private readonly List<WatchedRun> _active = [];
     private readonly HashSet<string> _seen = new(StringComparer.Ordinal);
@@ -138,7 +139,7 @@ internal sealed class RunWatch(string cluster, TimeProvider clock)
     private void NoticeStep(WatchedRun run, string step, RunEvent happened)
     {
         run.HasSoaked |= step == nameof(BeginSoak) || step == nameof(LetSoak);
-        run.WaitsForOperation = step == nameof(RunOperation) && happened.EventName != "Completed";
+        run.WaitsForOperation = step is nameof(RunOperation) or nameof(SetPoolSize) && happened.EventName != "Completed";
         HasUnappliedSpec |= step == nameof(ChooseNextOperation) && happened.EventName == "Completed";
         if (happened.EventName == "Completed")
             Steps++;

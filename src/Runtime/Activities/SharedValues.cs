@@ -7,7 +7,8 @@ namespace Masterplan.Runtime.Activities;
 internal sealed class SharedValues : ISharedValues
 {
     public bool AreUsedBelow(ActivityExecutionContext context) =>
-        WorkflowGraph.Below(context.ActivityNode).Any(step => Stores(step) || ReadsOutput(step) || MayHide(step, context));
+        WorkflowGraph.Below(context.ActivityNode)
+            .Any(step => Stores(step) || ReadsOutput(step) || OutputPath.In(step).Any() || MayHide(step, context));
 
     private static bool Stores(ActivityNode step) =>
         step.Activity is SetVariable or RunJavaScript or RunCSharp

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Json;
@@ -78,6 +79,19 @@ public sealed partial class ActivityExecutionContext
         var found = WorkflowInput.TryGetValue(key, out var raw);
         value = found ? Values.To<T>(raw) : default;
         return found;
+    }
+
+    /// <summary>The value of ${output:NAME}, from the last execution of the step that the name begins with.</summary>
+    public bool TryGetReferredOutput(string name, [NotNullWhen(true)] out object? value, [NotNullWhen(false)] out string? fault)
+    {
+        var path = OutputPath.Parse(name);
+        object? output = null;
+        if (path.FindSteps(WorkflowContext.ActivityNode) is [var step] && path.FindOutput(step) is { } descriptor)
+            output = StepOutputs.Read(this, step, descriptor.Name);
+
+        (value, var reason) = path.Follow(output);
+        fault = value is null ? $"{path} has no value in this run. {reason}" : null;
+        return value is not null;
     }
 
     internal object? Get(Variable variable) =>

@@ -21,6 +21,9 @@ internal static class PublishingChecks
             from step in graph.OwnNodes.Select(node => node.Activity).OfType<IChecksPublishing>()
             from fault in step.FindFaults()
             select new DefinitionFault(ActivityPath.Of(document, fault.ActivityId), fault.Reason));
+        faults.AddRange(
+            from fault in new OutputReferences(drawing, graph).Faults()
+            select new DefinitionFault(ActivityPath.Of(document, fault.ActivityId), fault.Reason));
 
         // Such a workflow sees the inputs of the one that embeds it, and is checked there.
         if (options.PublishingCheck is not { } check || WorkflowActivityDescriptor.IsUsable(document))

@@ -11,7 +11,8 @@ namespace Masterplan.Runtime.Definitions;
 internal sealed class UnknownVariables
 {
     /// <summary>Loops and dispatching steps declare these for their children.</summary>
-    public static readonly string[] Implicit = ["CurrentValue", "CurrentIndex", "CurrentNode", "Item", "ChildInstanceId"];
+    public static readonly string[] Implicit =
+        ["CurrentValue", "CurrentIndex", "CurrentNode", "CurrentCluster", "Item", "ChildInstanceId"];
 
     private readonly HashSet<string?> _created;
     private readonly List<string> _inputs;

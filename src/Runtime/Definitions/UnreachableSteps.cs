@@ -1,3 +1,4 @@
+using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Runtime.Definitions;
@@ -6,6 +7,17 @@ namespace Masterplan.Runtime.Definitions;
 public static class UnreachableSteps
 {
     public static IReadOnlyList<string> Find(JsonObject definition) => [.. In(definition).Select(step => step.Name)];
+
+    internal static IEnumerable<string> Warnings(JsonObject definition, IActivityRegistry registry)
+    {
+        foreach (var step in In(definition))
+        {
+            var warning = $"No run can reach the step '{step.Name}': no line leads to it from the start.";
+            yield return registry.Find(step.Type)?.Kind == ActivityKind.Trigger && step.Previous.Count == 0
+                ? $"{warning} To let it start the workflow, switch on 'Trigger workflow' in its tab 'Common'."
+                : warning;
+        }
+    }
 
     internal static HashSet<string> IdsIn(JsonObject definition) => [.. In(definition).Select(step => step.Id)];
 

@@ -4,12 +4,15 @@ using System.Text.RegularExpressions;
 
 namespace Masterplan.Runtime.Json;
 
-/// <summary>${secret:NAME}, ${input:NAME} or ${variable:NAME}, with its place in a text.</summary>
+/// <summary>${secret:NAME}, ${input:NAME}, ${variable:NAME} or ${output:STEP.OUTPUT}, with its place in a text.</summary>
 internal sealed partial record ValueReference(string Text, int Start, string Source, string Name)
 {
-    public const string Pattern = @"\$\{(secret|input|variable):(\w[\w .-]*)\}";
+    /// <summary>An output needs its dot, because ${output:1} is a part of a shell's variable.</summary>
+    public const string Pattern = @"\$\{(secret|input|variable|output(?=:[\w -]+\.)):(\w[\w .-]*)\}";
 
     public bool IsSecret => Source == "secret";
+
+    public bool IsOutput => Source == "output";
 
     public bool IsAlone => Before.IsEmpty && After.IsEmpty;
 

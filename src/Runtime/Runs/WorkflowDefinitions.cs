@@ -136,7 +136,7 @@ internal sealed partial class WorkflowDefinitions(
 
     public IReadOnlyList<string> Warnings(JsonObject document) =>
     [
-        .. UnreachableSteps.Find(document).Select(step => $"No run can reach the step '{step}': no line leads to it from the start."),
+        .. UnreachableSteps.Warnings(document, reader.Registry),
         .. reader.IgnoredInputs(document).Select(input => input.ToString()),
         .. new UnknownVariables(new(document)).Warnings,
     ];

@@ -31,7 +31,7 @@ public sealed class VerdictPortsTests
         PlanCluster.MasterNames PlanCluster.WorkerNames PlanMasterRemoval.Leaving PlanMasterRemoval.Staying
         PlanMasterRemoval.WorkerNames PlanRotation.Stages PlanSpareWorkers.Pending PlanSpareWorkers.Spares
         PlanWorkerRemoval.Surplus ReviveMasters.Dead ReviveMasters.Lost ReviveMasters.Survivors ForEachNode.Results
-        FindClustersToRepair.WithLostMaster ChooseMasterToRepair.Master DeleteLostMaster.Replace
+        FindClustersToRepair.WithLostMaster ChooseMasterToRepair.Master DeleteLostMaster.Replace ForEachCluster.Results
         """;
 
     [Fact]

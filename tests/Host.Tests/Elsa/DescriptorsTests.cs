@@ -38,8 +38,21 @@ public sealed class DescriptorsTests(SharedServer shared) : IClassFixture<Shared
     [InlineData("Masterplan.ForEachNode", "Pool", "pools")]
     [InlineData("Masterplan.RunCommand", "Command", "secrets")]
     [InlineData("Elsa.FlowSendHttpRequest", "Authorization", "secrets")]
+    [InlineData("Masterplan.SetPoolSize", "Pool", "pools")]
+    [InlineData("Masterplan.Notify", "Message", "outputs")]
     public async Task A_field_names_its_list(string type, string label, string list) =>
         (await GetAsync($"activities/{type}/lists"))["fields"]![label]!["list"]!.ToString().ShouldBe(list);
+
+    [Fact]
+    public async Task A_status_code_shows_its_number_and_keeps_its_name_as_the_value()
+    {
+        var inputs = (await GetAsync("activities/Elsa.WriteHttpResponse"))["inputs"]!.AsArray();
+        var status = inputs.Single(input => (string)input!["name"]! == "StatusCode")!;
+
+        var items = status["uiSpecifications"]!["dropdown"]!["selectList"]!["items"]!.AsArray();
+
+        items.Single(item => (string)item!["value"]! == "BadGateway")!["text"]!.ToString().ShouldBe("502 BadGateway");
+    }
 
     private async Task<JsonNode> ClusterInputAsync(string type) =>
         (await GetAsync($"activities/{type}"))["inputs"]!.AsArray().Single(input => (string)input!["name"]! == "Cluster")!;

@@ -90,6 +90,64 @@ public sealed class ObjectStepsTests
 
     [Fact]
     [Trait("Length", "long")]
+    public async Task Five_thousand_pods_are_read_in_pages_and_reported()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        var store = (await stage.ApiClusterAsync()).Store;
+
+        // The rehearsal neither schedules nor runs pods that are being deleted.
+        for (var number = 0; number < 5000; number++)
+        {
+            store.Put($"/registry/core/pods/default/old-{number}", JsonNode.Parse($$"""
+                {"apiVersion": "v1", "kind": "Pod",
+                 "metadata": {"name": "old-{{number}}", "namespace": "default", "uid": "u{{number}}",
+                              "deletionTimestamp": "2031-03-03T12:00:00Z", "finalizers": ["example.org/keep"]},
+                 "spec": {"containers": [{"name": "app", "image": "busybox"}]},
+                 "status": {"phase": "Succeeded", "containerStatuses": [{"name": "app", "restartCount": {{number / 4999 * 7}} }]} }
+                """)!.AsObject());
+        }
+
+        await PublishAsync(
+            stage,
+            Step("GetObjects", new { kind = "pods" }).Named("Pods"),
+            Step("Elsa.WriteLine", new { text = "${output:Pods.Count} pods" }),
+            Step("DeleteObjects", new { kind = "pods", field = "status.phase=Succeeded" }));
+        (await stage.RunAsync("workflows", "new", "restart-report", $"{stage.Data}-files")).ShouldSucceed();
+        await ImportAsync(stage, await File.ReadAllTextAsync($"{stage.Data}-files/restart-report.json", TestContext.Current.CancellationToken));
+        var pages = stage.NoteRequests("pods?labelSelector=&fieldSelector=&limit=500");
+
+        var ended = (await stage.RunAsync(Run)).ShouldExitWith(3);
+
+        pages.Count.ShouldBe(10);
+        (await stage.RunPlainAsync("runs", "show", ended.Run)).Output.ShouldContain("5000 pods");
+        ended.Incidents.ShouldHaveSingleItem().ShouldContain("More than 500 objects match");
+        var report = (await stage.RunAsync("run", "restart-report", "demo")).ShouldSucceed();
+        report.Lines.ShouldContain(line => line.Text.Contains("Send report"));
+    }
+
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData("image: private.example.org/web:1}]", "deploy", "rollout", "ImagePullBackOff")]
+    [InlineData("image: private.example.org/web:1}]", "pods", "Ready", "ImagePullBackOff")]
+    [InlineData("image: nginx}], nodeSelector: {disk: none}", "deploy", "Available", "0/2 nodes are available")]
+    [InlineData("image: nginx}], nodeSelector: {disk: none}", "pods", ".status.phase=Running", "has .status.phase=Pending, not Running")]
+    public async Task A_wait_that_ends_without_success_says_why(string pod, string kind, string condition, string cause)
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        await PublishAsync(
+            stage,
+            Step("ApplyObjects", new { manifest = Web.Replace("image: nginx}]", pod) }),
+            Step("WaitForCondition", new { kind, condition, deadline = "00:01:00" }));
+
+        var ended = (await stage.RunAsync([.. Run, "--input", "Text=web", "--input", "Count=1"])).ShouldExitWith(3);
+
+        ended.Incidents.ShouldHaveSingleItem().ShouldContain(cause);
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
     public async Task Deletions_that_could_take_too_much_are_obstacles()
     {
         await using var stage = new Stage();

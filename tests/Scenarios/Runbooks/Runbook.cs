@@ -28,6 +28,12 @@ internal static class Runbook
         return step;
     }
 
+    public static JsonObject Named(this JsonObject step, string name)
+    {
+        step["name"] = name;
+        return step;
+    }
+
     public static JsonObject Command(string command) => Step("RunCommand", new { command });
 
     public static List<string> Words(params string[] words) => [.. words];

@@ -1,15 +1,18 @@
 namespace Masterplan.Host.Clusters.Runbooks;
 
-/// <summary>What a command, Job or HTTP request yields in a rehearsal. The step is an id.</summary>
+/// <summary>What a command, Job, HTTP request or 'Get objects' yields in a rehearsal. The step is an id.</summary>
 internal sealed record CannedResult(string Step)
 {
     public const string Timeout = "timeout";
     public const string Unreachable = "unreachable";
 
+    /// <summary>Null matches each cluster.</summary>
+    public string? Cluster { get; init; }
+
     /// <summary>With or without the cluster's name. Null matches each execution of the step.</summary>
     public string? Node { get; init; }
 
-    /// <summary>How often it applies to each node of a run. Null sets no limit.</summary>
+    /// <summary>How often it applies to each cluster and node of a run. Null sets no limit.</summary>
     public int? Times { get; init; }
 
     public string? Error { get; init; }
@@ -24,5 +27,8 @@ internal sealed record CannedResult(string Step)
 
     public Dictionary<string, string> Headers { get; init; } = [];
 
-    public bool IsFor(string? cluster, string? node) => Node is null || Node == node || $"{cluster}-{Node}" == node;
+    public List<JsonObject> Objects { get; init; } = [];
+
+    public bool IsFor(string? cluster, string? node) =>
+        (Cluster is null || Cluster == cluster) && (Node is null || Node == node || $"{cluster}-{Node}" == node);
 }

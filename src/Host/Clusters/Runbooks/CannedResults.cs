@@ -9,7 +9,7 @@ using Masterplan.Runtime.Store;
 namespace Masterplan.Host.Clusters.Runbooks;
 
 /// <summary>Gives steps the canned results of their run, or else those of their workflow. Only a rehearsal gets any.</summary>
-internal sealed class CannedResults(ISharedStore store, HostSetup host) : ICannedPrograms, ICannedResponses
+internal sealed class CannedResults(ISharedStore store, HostSetup host) : ICannedPrograms, ICannedResponses, ICannedObjects
 {
     /// <summary>The input of a run that has results of its own, as JSON.</summary>
     public const string InputKey = "CannedResults";
@@ -38,6 +38,15 @@ internal sealed class CannedResults(ISharedStore store, HostSetup host) : ICanne
             { Error: null } result => ResponseOf(result),
             { Error: CannedResult.Timeout } => throw new TimeoutException(),
             _ => throw new HttpRequestException("The server cannot be reached."),
+        };
+
+    public async Task<List<JsonObject>?> FindAsync(ActivityExecutionContext context, string cluster) =>
+        await TakeAsync(context, cluster, node: null) switch
+        {
+            null => null,
+            { Error: null } result => result.Objects,
+            { Error: CannedResult.Timeout } => throw new RunbookException($"The API of cluster '{cluster}' has not answered in time."),
+            _ => throw new RunbookException($"The API of cluster '{cluster}' cannot be reached."),
         };
 
     private static string NameOf(string workflow) => $"canned-results/{workflow}";
@@ -72,7 +81,7 @@ internal sealed class CannedResults(ISharedStore store, HostSetup host) : ICanne
         var run = context.WorkflowExecutionContext;
         foreach (var (index, result) in (await ReadAsync(context)).Index())
         {
-            var key = $"Canned result {index} of {result.Step} for {node}";
+            var key = $"Canned result {index} of {result.Step} for {node ?? cluster}";
             var uses = run.GetProperty<int>(key);
             if (result.Step != context.Activity.Id || !result.IsFor(cluster, node) || uses >= result.Times)
                 continue;

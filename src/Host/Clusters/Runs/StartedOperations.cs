@@ -1,3 +1,4 @@
+using Masterplan.Activities.Runbooks;
 using Masterplan.Activities.Upgrades;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Authoring.Verdicts;
@@ -40,7 +41,8 @@ internal static class StartedOperations
         return (await instances.ListAsync(new() { IdempotencyKey = key })).Items.SingleOrDefault();
     }
 
-    private static bool StartsOperation(ActivityExecutionRecord step) => step.ActivityType == $"Masterplan.{nameof(RunOperation)}";
+    private static bool StartsOperation(ActivityExecutionRecord step) =>
+        step.ActivityType is $"Masterplan.{nameof(RunOperation)}" or $"Masterplan.{nameof(SetPoolSize)}";
 
     private static List<string> KeysOf(string instance, string execution, IEnumerable<Incident> incidents)
     {

@@ -73,6 +73,8 @@ internal static class CommandExamples
         workflows merge cluster-bootstrap
         workflows take cluster-bootstrap
         workflows keep cluster-bootstrap
+        workflows templates
+        workflows new deploy ops
         workflows export ops
         workflows check ops
         workflows apply ops --dry-run

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Runbooks;
 using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Host.Elsa.Definitions;
@@ -22,6 +23,17 @@ internal static class ClusterSteps
 
     /// <summary>Null if the step's cluster is empty or computed.</summary>
     public static string? NamedBy(JsonObject step) => DefinitionNodes.Literal(step["cluster"]) is { Length: > 0 } name ? name : null;
+
+    public static IEnumerable<JsonObject> Loops(JsonNode? root) =>
+        DefinitionNodes.All(root).Where(step => $"{step["type"]}" == $"Masterplan.{nameof(ForEachCluster)}");
+
+    /// <summary>The clusters for which loops will run their bodies, as far as the definition says.</summary>
+    public static IEnumerable<string> Visited(JsonNode? root, IEnumerable<string> clusters) =>
+        from loop in Loops(root)
+        let names = (loop["names"] as JsonObject)?["expression"] is null ? "" : DefinitionNodes.Literal(loop["names"])
+        where names is not null
+        from cluster in new ClusterPatterns(names.Trim()).Select(clusters)
+        select cluster;
 
     /// <summary>Whether this step, or one inside it, may work on the cluster for which the run was started.</summary>
     public static bool TakesClusterOfRun(JsonObject step)

@@ -27,6 +27,8 @@ internal static partial class ReferenceChecks
         ("Masterplan.RunOperation", "inputs"),
     ];
 
+    public static bool IsShown(string type, string input) => ShownInputs.Contains((type, input));
+
     /// <summary>The inputs that a workflow's steps refer to.</summary>
     public static IEnumerable<string> NeededInputs(JsonObject document) =>
         from step in DefinitionNodes.All(document["root"])
@@ -58,7 +60,9 @@ internal static partial class ReferenceChecks
     }
 
     /// <summary>It also finds near misses, but not the shell's ${input:-default}.</summary>
-    [GeneratedRegex(@"\$\{(?<source>\s*(secret|input|variable)s?)[:.](?<name>\s*\w[^}]*)\}", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(
+        @"\$\{(?<source>\s*(secret|input|variable)s?|(?-i:output)(?=:[\w -]+\.[\w .-]*\}))[:.](?<name>\s*\w[^}]*)\}",
+        RegexOptions.IgnoreCase)]
     public static partial Regex Reference();
 
     private static MatchCollection ReferencesOf(JsonNode? input) => Reference().Matches(RunbookChecks.WrittenText(input) ?? "");
@@ -66,7 +70,7 @@ internal static partial class ReferenceChecks
     private static string? WarningOf(Match reference, string type, string input, JsonObject document)
     {
         var found = ValueReference.Alone(reference.Value);
-        var isShown = ShownInputs.Contains((type, input));
+        var isShown = IsShown(type, input);
         return (type, found) switch
         {
             (Response, { IsSecret: true }) => $"{found} stays text, because no secret is sent to a caller.",
@@ -77,7 +81,7 @@ internal static partial class ReferenceChecks
             (_, { IsSecret: true }) when isShown => $"{found} stays text, because people would see the secret.",
             _ when isShown => FaultOf(reference, document),
             (_, null) => null,
-            _ => $"{found} stays text, because '{input}' takes no references. Use JavaScript or Liquid for inputs and variables.",
+            _ => $"{found} stays text, because '{input}' takes no references. Use JavaScript or Liquid.",
         };
     }
 }

@@ -43,9 +43,12 @@ internal sealed partial class RunbookChecks(JsonObject document, JsonObject step
     private static bool IsOpenEndpoint(JsonObject step) =>
         $"{step["type"]}" == HttpEndpoint.TypeName && TriggerWarnings.IsOpen(step["authorize"]);
 
-    public static bool NeedsLock(JsonObject step) =>
-        $"{step["type"]}" == "Masterplan.RunOperation"
-        && Operation.Find(WrittenText(step["operation"]) ?? "") is not { Disrupts: false };
+    public static bool NeedsLock(JsonObject step) => $"{step["type"]}" switch
+    {
+        "Masterplan.RunOperation" => Operation.Find(WrittenText(step["operation"]) ?? "") is not { Disrupts: false },
+        "Masterplan.SetPoolSize" => true,
+        _ => false,
+    };
 
     [GeneratedRegex("""\\.|"(\\.|[^"\\\n])*"|'[^'\n]*'""")]
     public static partial Regex Quoted();
@@ -57,7 +60,9 @@ internal sealed partial class RunbookChecks(JsonObject document, JsonObject step
 
         var ofKind = kind.Name switch
         {
-            nameof(ForEachNode) => OfLoop().Concat(ReadingChecks.Of(step)),
+            nameof(ForEachNode) => OfBody("node").Concat(OfLoop()).Concat(ReadingChecks.Of(step)),
+            nameof(ForEachCluster) => OfBody("cluster"),
+            nameof(SetPoolSize) when WrittenText(step["workers"]) is ['-', ..] => ["'Workers' must be 0 or more."],
             nameof(Activities.Runbooks.RunCommand) => OfCommand(),
             nameof(ApplyObjects) when WrittenText(step["manifest"]) is { } text =>
                 ManifestText.ReadContent(text).Faults,
@@ -111,13 +116,15 @@ internal sealed partial class RunbookChecks(JsonObject document, JsonObject step
         where target.Length > 0 && !declared.Contains(target)
         select $"The output '{output.DisplayName}' is bound to '{target}', which is no declared variable.";
 
+    private IEnumerable<string> OfBody(string subject)
+    {
+        if (DefinitionNodes.All(step["body"]).All(inner => $"{inner["type"]}" is "Elsa.Flowchart" or "Elsa.Sequence"))
+            yield return $"The body is empty. Put the steps for each {subject} into it.";
+    }
+
     private IEnumerable<string> OfLoop()
     {
-        var body = DefinitionNodes.All(step["body"]).ToList();
-        if (body.TrueForAll(inner => $"{inner["type"]}" is "Elsa.Flowchart" or "Elsa.Sequence"))
-            yield return "The body is empty. Put the steps for each node into it.";
-
-        foreach (var name in body.Where(NeedsLock).Select(DefinitionNodes.NameOf))
+        foreach (var name in DefinitionNodes.All(step["body"]).Where(NeedsLock).Select(DefinitionNodes.NameOf))
             yield return $"The operation '{name}' would wait for this loop's lock. Use 'List nodes' and 'For Each'.";
     }
 

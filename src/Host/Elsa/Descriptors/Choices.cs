@@ -92,6 +92,7 @@ internal static class InputEditors
         var choices = Items(Choices(input));
         return input.UIHint switch
         {
+            InputUIHints.DropDown when input.Type == typeof(HttpStatusCode) => DropDown(Choices(input), WithNumber),
             InputUIHints.DropDown when choices.Length > 0 => DropDown(Choices(input)),
             InputUIHints.CheckList when choices.Length > 0 => new()
             {
@@ -108,11 +109,13 @@ internal static class InputEditors
         };
     }
 
-    public static JsonObject DropDown(IEnumerable<string> choices) =>
-        new() { ["dropdown"] = new JsonObject { ["selectList"] = new JsonObject { ["items"] = new JsonArray(Items(choices)) } } };
+    public static JsonObject DropDown(IEnumerable<string> choices, Func<string, string>? textOf = null) =>
+        new() { ["dropdown"] = new JsonObject { ["selectList"] = new JsonObject { ["items"] = new JsonArray(Items(choices, textOf)) } } };
 
-    private static JsonNode[] Items(IEnumerable<string> choices) =>
-        [.. choices.Select(choice => new JsonObject { ["text"] = choice, ["value"] = choice })];
+    private static JsonNode[] Items(IEnumerable<string> choices, Func<string, string>? textOf = null) =>
+        [.. choices.Select(choice => new JsonObject { ["text"] = textOf?.Invoke(choice) ?? choice, ["value"] = choice })];
+
+    private static string WithNumber(string status) => $"{(int)Enum.Parse<HttpStatusCode>(status)} {status}";
 
     private static IEnumerable<string> Choices(InputDescriptor input)
     {

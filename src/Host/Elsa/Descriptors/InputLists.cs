@@ -1,6 +1,7 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Runbooks;
 using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Elsa.Definitions;
 using Masterplan.Host.Elsa.Requests;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Authoring;
@@ -21,7 +22,7 @@ internal static class InputLists
         var step = registry.Find(typeName);
         foreach (var input in step?.Inputs ?? [])
         {
-            if ((LiveChoices.ListOf(step!, input) ?? SecretsFor(step!, input)) is { } list)
+            if ((LiveChoices.ListOf(step!, input) ?? ReferencesFor(step!, input)) is { } list)
                 fields[input.DisplayName] = new JsonObject { ["input"] = input.JsonName, ["list"] = list };
         }
 
@@ -32,11 +33,14 @@ internal static class InputLists
         return ElsaJson.Json(new { Fields = fields, Clusters = known, Operations = operations });
     }
 
-    private static string? SecretsFor(ActivityDescriptor step, InputDescriptor input) => (step.Name, input.Name) switch
+    /// <summary>A field that takes secrets also takes outputs.</summary>
+    private static string? ReferencesFor(ActivityDescriptor step, InputDescriptor input) => (step.Name, input.Name) switch
     {
         (nameof(RunCommand) or nameof(RunJob), "Command" or "Arguments" or "Environment") => "secrets",
         (nameof(ApplyObjects), "Manifest") => "secrets",
         (nameof(SendHttpRequest) or nameof(FlowSendHttpRequest), "Url" or "Content" or "Authorization" or "RequestHeaders") => "secrets",
+        (nameof(WriteHttpResponse), "Content") => "outputs",
+        _ when ReferenceChecks.IsShown(step.TypeName, input.JsonName) => "outputs",
         _ => null,
     };
 

@@ -32,6 +32,9 @@ internal sealed class CannedTrial(ParsedFile file, CannedCase canned)
     private static CannedResult[] FailuresOf(JsonObject step)
     {
         var failure = new CannedResult($"{step["id"]}") { ExitCode = 1, Status = 503 };
+        if (ResultsReader.GetsObjects(step))
+            return [failure with { Error = CannedResult.Unreachable }];
+
         return ResultsReader.IsRequest(step)
             ? [failure, failure with { Error = CannedResult.Unreachable }, failure with { Error = CannedResult.Timeout }]
             : [failure];

@@ -12,11 +12,13 @@ internal static class ReadingEvents
     public const string Drawing = $$"""
         {"definitionId": "{{Workflow}}", "options": {"incidentStrategyType": "FaultStrategy"},
          "inputs": [{"name": "Cluster", "type": "String"}], "outputs": [{"name": "Results", "type": "Object"}],
-         "root": {"id": "Each", "type": "Masterplan.ForEachNode", "results": {"memoryReference": {"id": "Results"} },
+         "root": {"id": "Clusters", "type": "Masterplan.ForEachCluster",
+          "names": {"expression": {"type": "Literal", "value": "${input:Cluster}"} },
+          "body": {"id": "Each", "type": "Masterplan.ForEachNode", "results": {"memoryReference": {"id": "Results"} },
           "role": {"expression": {"type": "Literal", "value": "any"} },
           "onlyRead": {"expression": {"type": "Literal", "value": true} },
           "continuePastFailures": {"expression": {"type": "Literal", "value": true} },
-          "body": {"id": "Read", "type": "Masterplan.RunCommand", "command": {"expression": {"type": "Literal", "value": "df"} } } } }
+          "body": {"id": "Read", "type": "Masterplan.RunCommand", "command": {"expression": {"type": "Literal", "value": "df"} } } } } }
         """;
 
     private const string Workflow = "own-reading";

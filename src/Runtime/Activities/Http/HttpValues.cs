@@ -90,11 +90,17 @@ internal sealed class HttpValues(ActivityExecutionContext context, IStepSecrets?
         {
             "input" => context.GetWorkflowInput<object>(reference.Name),
             "variable" => context.GetVariable(reference.Name),
+            "output" => OutputOf(reference),
             _ => secrets?.Expand(context, $"{reference}") ?? $"{reference}",
         };
         return value ?? throw new FaultException(
             "NoValue", "HTTP", "Request", $"The {reference.Source} '{reference.Name}' has no value in this run.");
     }
+
+    private object OutputOf(ValueReference reference) =>
+        context.TryGetReferredOutput(reference.Name, out var value, out var fault)
+            ? value
+            : throw new FaultException("NoValue", "HTTP", "Request", fault);
 }
 
 /// <summary>The host's stored secrets, as the steps of one run may use them.</summary>

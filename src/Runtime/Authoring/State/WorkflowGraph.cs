@@ -22,11 +22,21 @@ internal sealed class WorkflowGraph
     /// <summary>True if an expression reads outputs of activities, so that they must be recorded.</summary>
     public bool RecordsOutputs { get; }
 
+    /// <summary>References name these outputs. They are recorded in any case, but a large output beside them is not.</summary>
+    public HashSet<(string NodeId, string Output)> ReferredOutputs => field ??=
+    [
+        .. from workflow in Nodes
+           where workflow.Activity is Workflow
+           from path in Below(workflow).SelectMany(OutputPath.In)
+           from step in path.FindSteps(workflow)
+           select (step.NodeId, path.FindOutput(step)?.Name ?? ""),
+    ];
+
     public bool HasCleanUp { get; }
 
     public IEnumerable<ActivityNode> Nodes => _byNodeId.Values;
 
-    public bool Records(string nodeId, string output) => RecordsOutputs;
+    public bool Records(string nodeId, string output) => RecordsOutputs || ReferredOutputs.Contains((nodeId, output));
 
     public ActivityNode? FindByNodeId(string nodeId) => _byNodeId.GetValueOrDefault(nodeId);
 

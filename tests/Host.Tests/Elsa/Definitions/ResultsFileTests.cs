@@ -22,8 +22,9 @@ public sealed class ResultsFileTests
     [InlineData("results: []\n---\ncases: []", "Line 3 begins a second document")]
     [InlineData("- step: Measure", "Expected fields")]
     [InlineData("result: []", "result: There is no such field")]
-    [InlineData("results: [{step: Send report}]", "results[0].step: The workflow has no command, Job or HTTP request")]
+    [InlineData("results: [{step: Send report}]", "results[0].step: The workflow has no command, Job, HTTP request")]
     [InlineData("results: [{step: Measure, status: 200, exitCode: 256}]", "results[0].status:", "results[0].exitCode:")]
+    [InlineData("results: [{step: Measure, objects: [1]}]", "results[0].objects: There is no such field", "results[0].objects[0]: Expected")]
     [InlineData("results: [{step: Measure, output: 1.30}]", "results[0].output: Expected a string")]
     [InlineData("results: [{step: Measure, error: timeout, output: a}]", "results[0].output: A step with an error")]
     [InlineData("results: [{step: Measure}, {step: Measure disk}]", "results[1]: An earlier result")]
@@ -60,6 +61,7 @@ public sealed class ResultsFileTests
 
         (await canned.FindAsync(context: null!)).ShouldBeNull();
         (await canned.FindAsync(context: null!, "demo", "demo-worker-1")).ShouldBeNull();
+        (await canned.FindAsync(context: null!, "demo")).ShouldBeNull();
     }
 
     private static List<ConfigurationFault> FaultsOf(string text)

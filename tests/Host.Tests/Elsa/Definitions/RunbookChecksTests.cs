@@ -18,6 +18,11 @@ public sealed class RunbookChecksTests(SharedServer shared) : IClassFixture<Shar
     [InlineData("RunCommand", "command", "echo '${secret:db}'", "single quotes")]
     [InlineData("ApplyObjects", "manifest", "a: [", "not valid YAML")]
     [InlineData("RunOperation", "operation", "worker-replace", "this loop's lock")]
+    [InlineData("SetPoolSize", "workers", "2", "this loop's lock")]
+    [InlineData("ForEachCluster", "names", "prod-*", "body is empty")]
+    [InlineData("RunCommand", "command", "echo \"${output:Each.Error.text}\"", "has no fields")]
+    [InlineData("RunCommand", "command", "echo '${output:Each.Error}'", "single quotes")]
+    [InlineData("Notify", "subject", "${output:Work.Error}", "does not run before")]
     public void A_mistake_in_the_file_prevents_publishing(string type, string input, string value, string fault) =>
         FaultsOf(Step(type, input, value)).ShouldHaveSingleItem().ShouldContain(fault);
 
@@ -37,7 +42,7 @@ public sealed class RunbookChecksTests(SharedServer shared) : IClassFixture<Shar
 
     [Fact]
     public void Quotes_and_defaults_of_the_shell_are_no_mistakes() =>
-        FaultsOf(Step("RunCommand", "command", "echo \"it's ${input:Text}, isn't it\" ${input:-a} 'b'")).ShouldBeEmpty();
+        FaultsOf(Step("RunCommand", "command", "echo \"it's ${input:Text}, isn't it\" ${input:-a} 'b' ${output:1}")).ShouldBeEmpty();
 
     [Fact]
     public void A_callers_value_is_never_the_command() =>

@@ -158,5 +158,5 @@ internal sealed class Visit(ChartModel chart, Step step, Line? by, Visit? previo
     /// <summary>The step itself, and the steps around it.</summary>
     public IEnumerable<Visit> Path => chart.Owner is null ? [this] : chart.Owner.Path.Prepend(this);
 
-    public Visit? Loop => Path.FirstOrDefault(one => one.Step.Kind == Kind.ForEach);
+    public Visit? Loop => Path.FirstOrDefault(one => one.Step.IsLoop);
 }

@@ -87,6 +87,8 @@ internal enum Kind
     Always,
     Limited,
     FailRun,
+    Names,
+    Tolerant,
 }
 
 /// <summary>The plan has the outcomes of each execution, as in <c>Again,Yes+Done</c>. Its last entry repeats.</summary>
@@ -95,6 +97,8 @@ internal sealed record Step(string Id, Kind Kind, string Mode = "None", string P
     public Drawing? CleanUp { get; init; }
 
     public bool IsAlways => Kind is Kind.Always or Kind.Limited;
+
+    public bool IsLoop => Kind is Kind.ForEach or Kind.Names or Kind.Tolerant;
 
     public static string[] OutcomesOf(string plan, int execution)
     {
@@ -112,6 +116,8 @@ internal sealed record Step(string Id, Kind Kind, string Mode = "None", string P
             Kind.Child => Activity(
                 "Elsa.DispatchWorkflow", Id, ("workflowDefinitionId", Literal(Drawing.ChildId)), ("waitForCompletion", Literal(true))),
             Kind.ForEach => Activity("Elsa.ForEach", Id, ("items", Literal(new JsonArray(1, 2))), ("body", Body!.ToJson($"Chart{Id}"))),
+            Kind.Names or Kind.Tolerant => Activity(
+                "Test.TwoNames", Id, ("continuePastFailures", Literal(Kind == Kind.Tolerant)), ("body", Body!.ToJson($"Chart{Id}"))),
             Kind.Always or Kind.Limited =>
                 Always(Id, Body!.ToJson($"Chart{Id}"), CleanUp?.ToJson($"CleanUp{Id}"), Kind == Kind.Limited ? "1d" : ""),
             Kind.FailRun => Activity("Masterplan.FailRun", Id, ("message", Literal("No"))),
@@ -128,6 +134,22 @@ internal sealed record Step(string Id, Kind Kind, string Mode = "None", string P
         string[] settings = [$"{Kind}", Mode, Plan, $"{Body}", CleanUp is null ? "" : $"then {CleanUp}"];
         return $"{Id}({string.Join(' ', settings.Except(["Work", "None", "Done", ""]))})";
     }
+}
+
+/// <summary>The loop of 'For each cluster', without clusters.</summary>
+[Activity("Test", "Test")]
+[FlowNode("Done", "Failed")]
+public sealed class TwoNames : NameLoop
+{
+    public override Input<bool> ContinuePastFailures { get; set; } = new(false);
+
+    public override Output<object> Results { get; set; } = default!;
+
+    public override Output<string> Error { get; set; } = default!;
+
+    protected override string Subject => "Name";
+
+    protected override Task<List<string>> SelectAsync(ActivityExecutionContext context) => Task.FromResult<List<string>>(["a", "b"]);
 }
 
 [Activity("Test", "Test")]

@@ -1,7 +1,7 @@
 namespace Masterplan.Runtime.Tests.Activities.Drawings;
 
 /// <summary>Nests decisions, forks and loops, then adds connections across them. Each loop takes the port Again, so it ends.</summary>
-internal sealed class DrawingGenerator(Random random, string prefix, bool hasFailures = false)
+internal sealed class DrawingGenerator(Random random, string prefix, bool hasFailures = false, bool hasNames = false)
 {
     private readonly List<Step> _steps = [];
     private readonly List<Line> _lines = [];
@@ -13,7 +13,17 @@ internal sealed class DrawingGenerator(Random random, string prefix, bool hasFai
     public static Drawing WithFailures(int seed) =>
         new DrawingGenerator(new Random(seed), "s", hasFailures: true).Draw(size: 3 + (seed % 5));
 
-    private Drawing Inner(char part, int size) => new DrawingGenerator(random, $"{prefix}{_steps.Count}{part}", hasFailures).Draw(size);
+    public static Drawing WithNames(int seed) =>
+        new DrawingGenerator(new Random(seed), "s", hasFailures: true, hasNames: true).Draw(size: 3 + (seed % 4));
+
+    private Drawing Inner(char part, int size) =>
+        new DrawingGenerator(random, $"{prefix}{_steps.Count}{part}", hasFailures, hasNames).Draw(size);
+
+    private List<Line> Names(List<Line> open, int size)
+    {
+        var id = Add(open, Pick(Kind.Names, Kind.Tolerant), body: Inner('b', size));
+        return [.. Port(id), .. random.Next(2) == 0 ? Port(id, "Failed") : []];
+    }
 
     private List<Line> Failure(List<Line> open, int size)
     {
@@ -30,7 +40,7 @@ internal sealed class DrawingGenerator(Random random, string prefix, bool hasFai
     private Drawing Draw(int size)
     {
         var open = Block([], size);
-        Add(open, hasFailures && random.Next(8) == 0 ? Kind.FailRun : Pick(Kind.Work, Kind.Work, Kind.End));
+        Add(open, hasFailures && !hasNames && random.Next(8) == 0 ? Kind.FailRun : Pick(Kind.Work, Kind.Work, Kind.End));
         for (var i = random.Next(4); i > 0 && _lines.Count > 0; i--)
             AddCrossing();
         return new(_steps, [.. _lines.Distinct().OrderBy(_ => random.Next())]);
@@ -41,6 +51,8 @@ internal sealed class DrawingGenerator(Random random, string prefix, bool hasFai
     {
         if (size <= 0)
             return open;
+        if (hasNames && prefix.Length < 4 && random.Next(4) == 0)
+            return Names(open, size);
         if (hasFailures && random.Next(4) == 0)
             return Failure(open, size);
         if (size == 1)

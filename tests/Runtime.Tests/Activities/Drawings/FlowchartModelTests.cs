@@ -32,6 +32,14 @@ public sealed class FlowchartModelTests
     public Task Runtime_matches_the_model_in_6000_drawings_with_failures(int firstSeed) => CompareFailuresAsync(firstSeed, count: 150);
 
     [Fact]
+    [Trait("Length", "short")]
+    public Task Runtime_matches_the_model_in_60_drawings_with_loops_over_names() => CompareNamesAsync(count: 60);
+
+    [Fact]
+    [Trait("Length", "long")]
+    public Task Runtime_matches_the_model_in_1000_drawings_with_loops_over_names() => CompareNamesAsync(count: 1000);
+
+    [Fact]
     public async Task Failure_shrinks_to_a_small_drawing()
     {
         static bool Fails(Drawing drawing) => HasMeaning(drawing) && new RunModel(drawing, 0).Marks.Contains("stuck");
@@ -45,12 +53,15 @@ public sealed class FlowchartModelTests
     private static Task CompareAsync(int firstSeed) => CompareAsync(
         Enumerable.Range(firstSeed, Batch),
         DrawingGenerator.Of,
-        [.. Enum.GetNames<Kind>().Except(["Always", "Limited", "FailRun"]), "None", "Stream", "Merge", "Converge", "Race", "Cascade", "stuck", "bypassed"]);
+        [.. Enum.GetNames<Kind>().Except(["Always", "Limited", "FailRun", "Names", "Tolerant"]), "None", "Stream", "Merge", "Converge", "Race", "Cascade", "stuck", "bypassed"]);
 
     private static Task CompareFailuresAsync(int firstSeed, int count) => CompareAsync(
         Enumerable.Range(firstSeed, count),
         DrawingGenerator.WithFailures,
         ["clean-up when Done", "clean-up when Failed", "clean-up when Timed out", "clean-up when cancelled", "FailRun", "failure in a clean-up"]);
+
+    private static Task CompareNamesAsync(int count) =>
+        CompareAsync(Enumerable.Range(0, count), DrawingGenerator.WithNames, ["failure in Names", "failure in Tolerant", "Break"]);
 
     private static async Task CompareAsync(IEnumerable<int> seeds, Func<int, Drawing> draw, string[] situations)
     {

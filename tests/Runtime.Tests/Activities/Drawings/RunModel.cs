@@ -103,7 +103,7 @@ internal sealed class RunModel
             FailRun(visit);
         else if (step.Kind is Kind.Wait or Kind.Child)
             Wait(visit, '?', () => Complete(visit));
-        else if (step.Kind == Kind.ForEach)
+        else if (step.IsLoop)
             NextItem(visit);
         else if (step.IsAlways)
             BeginBody(visit);
@@ -119,11 +119,14 @@ internal sealed class RunModel
 
     private void Fail(Visit visit)
     {
-        var taker = visit.Path.TakeWhile(one => !one.IsCleaningUp).FirstOrDefault(one => one.Chart.Connects(one, "Failed"));
+        var taker = visit.Path.TakeWhile(one => !one.IsCleaningUp)
+            .FirstOrDefault(one => one.Step.Kind == Kind.Tolerant || one.Chart.Connects(one, "Failed"));
         if (taker is null)
             Incident(visit);
         else if (taker == visit)
             Complete(visit, ["Failed"]);
+        else if (taker.Step.IsLoop)
+            FailItem(taker);
         else
             EndBody(taker, "Failed");
     }
@@ -140,6 +143,16 @@ internal sealed class RunModel
 
         Marks.Add("failure in a clean-up");
         Complete(visit);
+    }
+
+    private void FailItem(Visit loop)
+    {
+        Marks.Add($"failure in {loop.Step.Kind}");
+        Halt(loop);
+        if (loop.Step.Kind == Kind.Tolerant)
+            NextItem(loop);
+        else
+            Complete(loop, ["Failed"]);
     }
 
     /// <summary>A person retries a step that fails once, and skips all others.</summary>

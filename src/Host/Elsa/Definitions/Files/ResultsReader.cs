@@ -7,18 +7,21 @@ namespace Masterplan.Host.Elsa.Definitions.Files;
 /// <summary>Checks a file of canned results against its workflow.</summary>
 internal sealed class ResultsReader(JsonObject workflow, ClusterPlan? cluster)
 {
-    private static readonly string[] OfAll = ["step", "node", "times", "error"];
+    private static readonly string[] OfAll = ["step", "cluster", "node", "times", "error"];
     private static readonly string[] OfPrograms = ["exitCode", "output"];
     private static readonly string[] OfRequests = ["status", "body", "headers"];
+    private static readonly string[] OfObjects = ["objects"];
 
     private readonly List<JsonObject> _steps = [.. DefinitionNodes.All(workflow["root"])];
     private readonly List<string> _inputs = [.. RunbookChecks.TextsOf(workflow["inputs"], "name").Except([RunInput.ClusterName])];
     private readonly HashSet<string> _cases = [];
 
     public static bool TakesResults(JsonObject step) =>
-        IsRequest(step) || $"{step["type"]}" is "Masterplan.RunCommand" or "Masterplan.RunJob";
+        IsRequest(step) || GetsObjects(step) || $"{step["type"]}" is "Masterplan.RunCommand" or "Masterplan.RunJob";
 
     public static bool IsRequest(JsonObject step) => $"{step["type"]}" is "Elsa.SendHttpRequest" or "Elsa.FlowSendHttpRequest";
+
+    public static bool GetsObjects(JsonObject step) => $"{step["type"]}" == "Masterplan.GetObjects";
 
     public CannedCases Read(WrittenValue file)
     {
@@ -49,6 +52,18 @@ internal sealed class ResultsReader(JsonObject workflow, ClusterPlan? cluster)
     private static Dictionary<string, string> TextsOf(WrittenValue fields) =>
         fields.Names().ToDictionary(name => name, name => $"{fields[name].Node}");
 
+    private static JsonObject ObjectOf(WrittenValue item)
+    {
+        if (item.Node is not JsonObject found)
+        {
+            item.Refuse("Expected an object, such as {metadata: {name: web}}.");
+            return [];
+        }
+
+        item["metadata"]["name"].Required().Text();
+        return found;
+    }
+
     private CannedCase CaseOf(WrittenValue item, List<CannedResult> usual)
     {
         item.Allow("name", "inputs", "results", "expect");
@@ -71,28 +86,34 @@ internal sealed class ResultsReader(JsonObject workflow, ClusterPlan? cluster)
     private List<JsonObject> StepsOf(WrittenValue list) =>
         [.. list.Items().Select(item => StepOf(item, _steps, "step")).OfType<JsonObject>()];
 
-    /// <summary>A result for one node, or for the first times, comes before a general one.</summary>
+    /// <summary>A result for one node or cluster, or for the first times, comes before a general one.</summary>
     private List<CannedResult> ResultsOf(WrittenValue list)
     {
         var results = new List<CannedResult>();
         foreach (var item in list.Items())
         {
             var result = ResultOf(item);
-            var isRepeated = results.Exists(other => (other.Step, other.Node, other.Times) == (result.Step, result.Node, null));
+            var isRepeated = results.Exists(other =>
+                (other.Step, other.Cluster, other.Node, other.Times) == (result.Step, result.Cluster, result.Node, null));
             if (isRepeated && result is { Times: null, Step.Length: > 0 })
                 item.Refuse("An earlier result always applies to this step and node. Give one of them 'times' or another 'node'.");
             results.Add(result);
         }
 
-        return [.. results.OrderBy(result => result.Node is null).ThenBy(result => result.Times is null)];
+        var ordered = results
+            .OrderBy(result => result.Node is null)
+            .ThenBy(result => result.Cluster is null)
+            .ThenBy(result => result.Times is null);
+        return [.. ordered];
     }
 
     private CannedResult ResultOf(WrittenValue item)
     {
-        var step = StepOf(item["step"], _steps.FindAll(TakesResults), "command, Job or HTTP request");
+        var step = StepOf(item["step"], _steps.FindAll(TakesResults), "command, Job, HTTP request or 'Get objects' named");
         string[] ofKind = step switch
         {
-            null => [.. OfPrograms, .. OfRequests],
+            null => [.. OfPrograms, .. OfRequests, .. OfObjects],
+            _ when GetsObjects(step) => OfObjects,
             _ when IsRequest(step) => OfRequests,
             _ => OfPrograms,
         };
@@ -104,6 +125,7 @@ internal sealed class ResultsReader(JsonObject workflow, ClusterPlan? cluster)
 
         return new($"{step?["id"]}")
         {
+            Cluster = item["cluster"].Text(),
             Node = NodeOf(item["node"], step),
             Times = item["times"].Number(1, 1_000_000),
             Error = error,
@@ -112,6 +134,7 @@ internal sealed class ResultsReader(JsonObject workflow, ClusterPlan? cluster)
             Status = item["status"].Number(100, 599) ?? 200,
             Body = item["body"].Node,
             Headers = TextsOf(item["headers"]),
+            Objects = item["objects"].Items().ConvertAll(ObjectOf),
         };
     }
 

@@ -1,0 +1,21 @@
+using static Masterplan.Runtime.Tests.Flow;
+
+namespace Masterplan.Runtime.Tests.Definitions;
+
+public sealed class TriggerSwitchTests
+{
+    [Fact]
+    public async Task Only_the_warning_about_an_unreachable_trigger_names_the_switch()
+    {
+        await using var runtime = await TestRuntime.StartAsync(works: false);
+        var evening = Activity("Elsa.Cron", "Evening", ("cronExpression", Literal("0 19 * * *")));
+        var chart = Chart([Activity("Elsa.Start", "Start"), evening, Write("Say", "late")], "Evening->Say");
+
+        runtime.Definitions.Warnings(Definition("hours", chart)).ShouldBe(
+        [
+            "No run can reach the step 'Evening': no line leads to it from the start. "
+                + "To let it start the workflow, switch on 'Trigger workflow' in its tab 'Common'.",
+            "No run can reach the step 'Say': no line leads to it from the start.",
+        ]);
+    }
+}

@@ -1,0 +1,41 @@
+using Masterplan.Rehearsals.Harness;
+using static Masterplan.Scenarios.Runbooks.Runbook;
+
+namespace Masterplan.Scenarios.Runbooks;
+
+public sealed class SetPoolSizeTests
+{
+    [Fact]
+    public async Task One_step_grows_keeps_and_shrinks_a_pool_as_its_plan_says()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        await PublishAsync(stage, Step("SetPoolSize", new { workers = "=getInput('Count')" }));
+        using var cloud = stage.Cloud();
+
+        foreach (var (workers, planned) in new[] { (2, "demo-worker-2"), (2, "No change"), (1, "demo-worker-2") })
+        {
+            string[] run = [.. Run, "--input", $"Count={workers}"];
+            (await stage.RunPlainAsync([.. run, "--dry-run"])).ShouldSucceed().Output.ShouldContain(planned);
+            (await stage.RunAsync(run)).ShouldSucceed();
+            (await cloud.Instances.ListAsync()).Count.ShouldBe(1 + workers);
+        }
+    }
+
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData("=getInput('Count')", "", "'Workers' needs the total number")]
+    [InlineData("2", "large", "There is no pool 'large'")]
+    public async Task A_missing_total_or_an_unknown_pool_changes_nothing(string workers, string pool, string cause)
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        await PublishAsync(stage, Step("SetPoolSize", new { workers, pool }));
+        using var cloud = stage.Cloud();
+
+        var ended = (await stage.RunAsync(Run)).ShouldExitWith(3);
+
+        ended.Incidents.ShouldHaveSingleItem().ShouldContain(cause);
+        (await cloud.Instances.ListAsync()).Count.ShouldBe(2);
+    }
+}
