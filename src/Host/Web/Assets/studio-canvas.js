@@ -252,6 +252,56 @@ const numberAcrossBodies = graph => {
   };
 };
 
+// Studio lets only the first trigger start the workflow. A further new one starts it too while no line leads to it, until the user sets its switch.
+const startWithNewTriggers = ({ graph, interop }) => {
+  const editor = graph.container.closest('elsa-workflow-definition-editor');
+  if (!editor)
+    return;
+  const followed = new Set();
+  const follow = node => {
+    const data = node?.getData();
+    const starts = followed.has(node?.id) && !graph.getIncomingEdges(node);
+    if (!followed.has(node?.id) || starts === !!data.customProperties?.canStartWorkflow)
+      return false;
+    data.customProperties = { ...data.customProperties, canStartWorkflow: starts };
+    return true;
+  };
+  const followAll = () => {
+    for (const node of graph.getNodes().filter(follow).filter(node => graph.isSelected(node)))
+      interop.raiseActivitySelected(node.getData());
+  };
+  graph.on('node:added', ({ node }) => {
+    const { type, customProperties } = node.getData();
+    const isInBody = editor.querySelector('.mud-breadcrumbs a');
+    if (main.stepTypes?.get(type)?.kind === 'Trigger' && !customProperties?.canStartWorkflow && !isInBody)
+      followed.add(node.id);
+    follow(node);
+  });
+  // The pane may still have the earlier value, and writes it back with each edit.
+  graph.on('node:change:data', ({ node }) => follow(node));
+  graph.on('edge:connected', followAll);
+  graph.on('edge:removed', followAll);
+  editor.addEventListener('click', ({ target }) => {
+    if (target.closest('label')?.textContent.includes('Trigger workflow'))
+      graph.getSelectedCells().forEach(cell => followed.delete(cell.id));
+  }, { capture: true });
+};
+
+// The pane of a selected step is higher, so the drawing moves up as far as it can stay whole, or as the step needs.
+const keepAbovePane = graph => {
+  const pane = graph.container.closest('.rz-splitter-pane');
+  new ResizeObserver(() => {
+    const selected = graph.container.isConnected && graph.getCellsBBox(graph.getSelectedCells());
+    if (!selected)
+      return;
+    const { height } = visibleSize(graph);
+    const drawing = graph.localToGraph(areaOf(graph));
+    const hiddenPart = Math.min(drawing.bottom - height, drawing.top);
+    const hiddenStep = graph.localToGraph(selected).bottom + 12 - height;
+    graph.translateBy(0, -Math.max(0, hiddenPart, hiddenStep));
+  }).observe(pane);
+};
+
 const stepsOf = cells => cells.filter(cell => cell.isNode()).map(cell => cell.id).sort().join();
 
 const adopt = graph => {
@@ -260,6 +310,7 @@ const adopt = graph => {
   keepFitted(graph);
   preferPorts(graph);
   numberAcrossBodies(graph);
+  keepAbovePane(graph);
   graph.on('node:mouseenter', ({ node, view }) => view.container.querySelector('div')?.setAttribute('title', node.getData().metadata?.description ?? ''));
   // Studio leaves the button that deletes a connection beside its port after a drag.
   graph.on('node:mouseenter', () => graph.getEdges().forEach(edge => edge.removeTools()));
@@ -309,6 +360,13 @@ const clearPane = ({ graph, interop }) => {
     opened.add(editor);
 };
 
+// For the list of outputs: the steps from which a line leads to the selected one.
+main.earlierSteps = () => {
+  const graph = Object.values(graphBindings).find(one => one.graph.container.isConnected)?.graph;
+  const [node] = graph?.getSelectedCells() ?? [];
+  return node?.isNode() ? graph.getPredecessors(node, { breadthFirst: true }).map(step => step.getData()) : [];
+};
+
 const adopted = new WeakSet();
 const adoptNew = () => {
   for (const binding of Object.values(graphBindings)) {
@@ -321,6 +379,7 @@ const adoptNew = () => {
       clearPane(binding);
       if (graph.container.closest('elsa-workflow-definition-editor'))
         selectAfterSave(binding);
+      startWithNewTriggers(binding);
       announceEdits(binding);
     }
   }

@@ -163,6 +163,15 @@
     return written(input) === null ? null : list;
   };
 
+  const outputChoices = () => {
+    const main = document.querySelector('main.studio');
+    const isUsable = name => /^\w[\w -]*$/.test(name ?? '');
+    return (main.earlierSteps?.() ?? []).flatMap(step => (main.stepTypes?.get(step.type)?.outputs ?? []).map(({ name, description }) => ({
+      text: `\${output:${isUsable(step.name) ? step.name : step.id}.${name}}`,
+      about: description,
+    })));
+  };
+
   const popup = make('div', { className: 'input-list', id: 'input-list', role: 'listbox', ariaLabel: 'Choices', onmousedown: event => event.preventDefault() });
   const placePopup = () => {
     const field = popup.field.closest('.mud-input-control-input-container') ?? popup.field;
@@ -183,25 +192,26 @@
     placePopup();
   };
 
-  // A field stays free text. A choice replaces that text, but a secret is inserted at the cursor.
+  // A field stays free text. A choice replaces that text, but a secret or an output is inserted at the cursor.
   const offerList = (field, typed = '') => {
     const list = listOf(field);
     if (!list)
       return;
-    const choices = choicesOf(list);
+    const inserts = list === 'secrets' || list === 'outputs';
     const take = text => {
       if (field.closest('.monaco-editor'))
         monaco.editor.getEditors().find(editor => editor.hasTextFocus())?.trigger('list', 'type', { text });
-      else if (list === 'secrets')
+      else if (inserts)
         document.execCommand('insertText', false, text);
       else
         write(field, text);
       popup.remove();
     };
-    if (list !== 'secrets')
-      showPopup(field, choices.filter(({ text }) => text.includes(typed)), take);
-    else if (choices.length > 0)
-      showPopup(field, [{ text: 'Insert a secret' }], () => showPopup(field, choices, take, 'auto'), 'auto');
+    if (!inserts)
+      return showPopup(field, choicesOf(list).filter(({ text }) => text.includes(typed)), take);
+    const lists = { 'Insert a secret': list === 'secrets' ? choicesOf(list) : [], 'Insert an output': outputChoices() };
+    const offers = Object.keys(lists).filter(text => lists[text].length > 0).map(text => ({ text }));
+    showPopup(field, offers, text => showPopup(field, lists[text], take, 'auto'), 'auto');
   };
   for (const type of ['focusin', 'click'])
     addEventListener(type, event => offerList(event.target), { capture: true });
@@ -375,6 +385,9 @@
     if (endsSave)
       delayLeaving(sending.then(answer => answer.clone().blob()), 200);
     const response = await sending;
+    const main = document.querySelector('main.studio');
+    if (pathname === '/elsa/api/descriptors/activities' && response.ok && !main.stepTypes)
+      main.stepTypes = new Map((await response.clone().json()).items.map(type => [type.typeName, type]));
     const refusal = response.status === 400 && await response.clone().json().catch(() => null);
     if (refusal?.faults) {
       const title = run ? 'The run was not started' : 'The workflow was not published';
