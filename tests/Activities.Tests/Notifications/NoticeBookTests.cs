@@ -45,6 +45,26 @@ public sealed class NoticeBookTests
     }
 
     [Fact]
+    public void A_channel_keeps_its_newest_200_messages()
+    {
+        for (var number = 1; number <= 201; number++)
+            _book.Announce(Problem($"{number}") with { Id = $"{number}" }, ["chat"]);
+
+        Drain("chat").ShouldBe(Enumerable.Range(2, 200).Select(number => $"Problem {number}"));
+    }
+
+    [Fact]
+    public void A_failing_channel_is_tried_at_least_every_30_minutes()
+    {
+        var notice = Problem("first");
+        _book.Raise(notice, ["chat"]);
+        for (var failure = 0; failure < 20; failure++)
+            _book.Settle("chat", notice, "refused", Noon);
+
+        _book.Outboxes["chat"].NextAt.ShouldBe(Noon.AddMinutes(30));
+    }
+
+    [Fact]
     public void A_repeated_event_is_sent_once()
     {
         var repaired = new Notice("repaired", "") { At = Noon };
