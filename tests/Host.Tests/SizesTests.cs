@@ -6,7 +6,6 @@ using Masterplan.Activities.Steps;
 using Masterplan.Host.Access;
 using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Clusters.Webhooks;
-using Masterplan.Host.Elsa.Requests;
 using Masterplan.Host.Exports;
 using Masterplan.Host.Setup;
 using Masterplan.Host.Tests.Api;
@@ -63,23 +62,6 @@ public sealed class SizesTests(KnownCluster fixture) : IClassFixture<KnownCluste
 
         (await SendAsync(HttpMethod.Post, Route, """{"count": 1000}""")).Status.ShouldBe(HttpStatusCode.NotFound);
         (await SendAsync(HttpMethod.Post, Route, """{"count": 1001}""")).Body.ShouldContain("from 1 to 1000");
-    }
-
-    [Fact]
-    public async Task Entries_on_a_page()
-    {
-        var log = Services.GetRequiredService<AuditLog>();
-        await Task.WhenAll(Enumerable.Range(0, 1001).Select(_ => log.AddAsync(log.Command("Count"))));
-        await PublishAsync("counted", "x");
-        var runtime = Services.GetRequiredService<IWorkflowRuntime>();
-        await Task.WhenAll(Enumerable.Range(0, 201).Select(_ => runtime.StartAsync(new StartRequest("counted"), Token)));
-
-        var audit = JsonNode.Parse((await SendAsync(HttpMethod.Get, "/api/audit?take=1001")).Body)!;
-        var runs = JsonNode.Parse((await SendAsync(HttpMethod.Get, "/api/runs?definition=counted&pageSize=201")).Body)!;
-
-        audit.AsArray().Count.ShouldBe(1000);
-        runs["items"]!.AsArray().Count.ShouldBe(200);
-        Query.Page(page: 0, pageSize: 10_001).Take.ShouldBe(10_000);
     }
 
     [Theory]

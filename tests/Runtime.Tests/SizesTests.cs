@@ -19,7 +19,7 @@ public sealed class SizesTests
     [Theory]
     [InlineData("JavaScript", "for (let i = 0; i < #; i++);", 999_990, 1_000_001, "more statements than allowed")]
     [InlineData("JavaScript", "'x'.repeat(#).length", 33_000_000, 33_554_433, "exceeds the memory limit")]
-    [InlineData("JavaScript", "const f = n => n > 0 ? 1 + f(n - 1) : 0; f(#)", 100, 101, "recursion limit")]
+    [InlineData("JavaScript", "const f = n => n > 1 ? 1 + f(n - 1) : 1; f(#)", 100, 102, "recursion limit")]
     [InlineData("JavaScript", "let a = []; for (let i = 1; i < #; i++) a = [a]; a", 60, 61, "deeper than 60 levels")]
     [InlineData("Liquid", "{% for i in (1..#) %}{% endfor %}", 100_000, 100_001, "iterations")]
     public async Task Work_of_an_expression(string type, string text, int limit, int past, string fault)

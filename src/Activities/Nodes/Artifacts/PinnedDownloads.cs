@@ -58,7 +58,8 @@ public sealed class PinnedDownloads(HttpMessageHandler connection) : IDisposable
         catch (Exception exception) when (exception is not MasterplanException && Transience.IsTransient(exception))
         {
             var isTooLarge = exception is HttpRequestException { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded };
-            throw new DownloadException($"'{Shown(url)}' could not be downloaded: {exception.Message}", isTransient: !isTooLarge);
+            var reason = isTooLarge ? $"It has more than {MostBytes >> 20} MiB." : exception.Message;
+            throw new DownloadException($"'{Shown(url)}' could not be downloaded: {reason}", isTransient: !isTooLarge);
         }
     }
 }
