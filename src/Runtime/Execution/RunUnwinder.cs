@@ -73,13 +73,14 @@ internal sealed class RunUnwinder(WorkflowExecutionContext workflow, ActivityInv
     private static bool IsInBody(ActivityNode node, AbandonedBody body) =>
         node.NodeId.StartsWith($"{body.NodeId}:", StringComparison.Ordinal);
 
-    /// <summary>The first reason to end stays, unless a person cancels the run.</summary>
+    /// <summary>The first reason to end stays, unless a person cancels the run, or a clean-up fails a run that would succeed.</summary>
     private async Task WithholdEndAsync()
     {
         var reason = workflow.FinishReason;
         if (State.Ending == FinishReason.None)
             CancelWork(reason);
-        if (State.Ending == FinishReason.None || reason == FinishReason.Cancelled)
+        var failsLate = (State.Ending, reason) is (FinishReason.Finished, FinishReason.Faulted);
+        if (State.Ending == FinishReason.None || reason == FinishReason.Cancelled || failsLate)
             workflow.Store(State with { Ending = reason });
         if (workflow.Instance.IsPaused)
             DeferredPause.Resume(workflow);

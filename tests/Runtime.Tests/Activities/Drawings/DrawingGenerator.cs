@@ -40,7 +40,7 @@ internal sealed class DrawingGenerator(Random random, string prefix, bool hasFai
     private Drawing Draw(int size)
     {
         var open = Block([], size);
-        Add(open, hasFailures && !hasNames && random.Next(8) == 0 ? Kind.FailRun : Pick(Kind.Work, Kind.Work, Kind.End));
+        Add(open, hasFailures && random.Next(8) == 0 ? Kind.FailRun : Pick(Kind.Work, Kind.Work, Kind.End));
         for (var i = random.Next(4); i > 0 && _lines.Count > 0; i--)
             AddCrossing();
         return new(_steps, [.. _lines.Distinct().OrderBy(_ => random.Next())]);

@@ -61,7 +61,7 @@ public sealed class FlowchartModelTests
         ["clean-up when Done", "clean-up when Failed", "clean-up when Timed out", "clean-up when cancelled", "FailRun", "failure in a clean-up"]);
 
     private static Task CompareNamesAsync(int count) =>
-        CompareAsync(Enumerable.Range(0, count), DrawingGenerator.WithNames, ["failure in Names", "failure in Tolerant", "Break"]);
+        CompareAsync(Enumerable.Range(0, count), DrawingGenerator.WithNames, ["failure in Names", "failure in Tolerant"]);
 
     private static async Task CompareAsync(IEnumerable<int> seeds, Func<int, Drawing> draw, string[] situations)
     {
