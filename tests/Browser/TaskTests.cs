@@ -10,7 +10,7 @@ namespace Masterplan.Browser;
 
 /// <summary>Ordinary tasks, from an empty canvas to the end of their run.</summary>
 [Trait("Length", "long")]
-public sealed class TaskTests(Chromium chromium) : BrowserTests
+public sealed partial class TaskTests(Chromium chromium) : BrowserTests
 {
     private const string Succeeded = "#head .state:has-text('succeeded')";
     private const string Patch = "v1.36.6";
