@@ -32,7 +32,8 @@ public sealed class RepeatedRequestTests
         if (endsInTime)
         {
             // The time for other steps passes.
-            await Should.ThrowAsync<TimeoutException>(stopping.WaitAsync(TimeSpan.FromSeconds(2.2), TimeProvider.System));
+            var stopped = stopping.WaitAsync(TimeSpan.FromSeconds(2.2), TestContext.Current.CancellationToken);
+            await Should.ThrowAsync<TimeoutException>(stopped);
             mayAnswer.SetResult();
         }
 
