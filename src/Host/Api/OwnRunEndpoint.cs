@@ -6,7 +6,6 @@ using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Clusters.Plans;
 using Masterplan.Host.Clusters.Runbooks;
 using Masterplan.Host.Clusters.Schedules;
-using Masterplan.Host.Clusters.Steering;
 using Masterplan.Host.Elsa.Definitions;
 using Masterplan.Host.Elsa.Definitions.Files;
 using Masterplan.Host.Elsa.Definitions.Shipped;

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Backups;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Clusters.Operations;

@@ -106,7 +106,8 @@ internal sealed class OutputRecovery(WorkflowExecutionContext workflow, Workflow
         var kept = Register.ByActivity.GetValueOrDefault(workflow.Graph.KeyOf(step.Activity)) ?? [];
         foreach (var (name, variable) in NewBindings(step))
         {
-            var value = recorded.GetValueOrDefault(name) ?? (workflow.Graph.Records(step.NodeId, name) ? kept.GetValueOrDefault(name) : null);
+            var value = recorded.GetValueOrDefault(name)
+                ?? (workflow.Graph.Records(step.NodeId, name) ? kept.GetValueOrDefault(name) : null);
             var owners = workflow.Contexts.Values.Where(owner => Declares(owner, variable)).ToList();
             if (value is null || owners is not [var owner] || owner.StartedAt > startedAt)
                 continue;

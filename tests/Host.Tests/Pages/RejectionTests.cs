@@ -101,7 +101,7 @@ public sealed class RejectionTests
         var desk = server.Services.GetRequiredService<ApprovalDesk>();
         IReadOnlyList<ApprovalLine> open;
         while ((open = await desk.ListAsync("demo", isOpenOnly: true, limit.Token)).Count == 0)
-            await Task.Delay(50, limit.Token);
+            await Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System, limit.Token);
 
         await server.SubmitAsync($"/approvals/{open[0].Id}/{decision}", AccessRole.Operator);
         await server.Services.GetRequiredService<IWorkflowRuntime>().WaitAsync(run, limit.Token);

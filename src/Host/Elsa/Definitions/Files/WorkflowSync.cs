@@ -39,13 +39,7 @@ internal sealed class WorkflowSync(
         var others = new List<WorkflowDefinition>();
         await definitions.ReviseAsync(ReviseAsync, token);
 
-        var stored = await definitions.ListAsync(VersionOptions.Published, token);
-        var calls = new WorkflowCalls(
-        [
-            .. files.Select(file => file.Document),
-            .. stored.Select(one => one.Document),
-            .. release.Workflows.Select(shipped => shipped.Document),
-        ]);
+        var calls = await CallsAsync(files, token);
         return [.. changes.Select(change => LineOf(change, calls)), .. others.Select(other => LineOf(other, request.Prune))];
 
         async Task ReviseAsync(IDefinitionRevision revision)
@@ -78,6 +72,17 @@ internal sealed class WorkflowSync(
 
     /// <summary>A later workflow with the id of a deleted one must not inherit its canned results.</summary>
     public Task ForgetAsync(string id) => Task.WhenAll(marks.ForgetAsync(id), CannedResults.StoreAsync(store, id, []));
+
+    private async Task<WorkflowCalls> CallsAsync(List<ParsedFile> files, CancellationToken token)
+    {
+        var stored = await definitions.ListAsync(VersionOptions.Published, token);
+        return new(
+        [
+            .. files.Select(file => file.Document),
+            .. stored.Select(one => one.Document),
+            .. release.Workflows.Select(shipped => shipped.Document),
+        ]);
+    }
 
     private static ConfigurationFault Kept(string id, string reason) => new("--prune", $"'{id}' cannot be deleted. {reason}");
 
