@@ -37,7 +37,7 @@ public sealed class RunWebhooksTests : IAsyncLifetime
         body["at"]!.GetValue<DateTimeOffset>().ShouldBe((await Instances.GetAsync(run, Token)).FinishedAt!.Value);
         body.Remove("at");
         body.ToJsonString().ShouldBe(
-            $$$"""{"event":"succeeded","run":"{{{run}}}","workflow":"cluster-bootstrap","cluster":"demo","status":"succeeded","links":{"run":"/api/runs/{{{run}}}","events":"/api/runs/{{{run}}}/events","page":"/runs/{{{run}}}","viewer":"/studio/workflows/instances/{{{run}}}/view","cluster":"/api/clusters/demo"}}""");
+            $$$"""{"event":"succeeded","run":"{{{run}}}","workflow":"cluster-bootstrap","cluster":"demo","status":"succeeded","links":{"run":"/api/runs/{{{run}}}","events":"/api/runs/{{{run}}}/events","page":"/runs/{{{run}}}","viewer":"/studio/workflows/instances/{{{run}}}/view","cluster":"/api/clusters/demo","result":"/api/runs/{{{run}}}/result"}}""");
         var telling = (await Instances.ListAsync(new() { DefinitionId = WorkflowIds.Webhook }, Token)).Items.ShouldHaveSingleItem();
         (await server.Services.GetRequiredService<IWorkflowRuntime>().WaitAsync(telling.Id, Token)).SubStatus.ShouldBe(WorkflowSubStatus.Finished);
         (await server.Services.GetRequiredService<WebhookRuns>().SettleAsync(run, Token)).ShouldBe(WebhookState.Notified);
