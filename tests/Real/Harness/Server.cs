@@ -16,9 +16,11 @@ internal sealed class Server(RealLab lab, Process process, HttpClient http) : IA
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    public static async Task<Server> StartAsync(RealLab lab)
+    public Uri Address => http.BaseAddress!;
+
+    public static async Task<Server> StartAsync(RealLab lab, string? key = null)
     {
-        var key = (await lab.PrintAsync("keys", "add", "pipeline", "--role", "operator")).Trim();
+        key ??= (await lab.PrintAsync("keys", "add", "pipeline", "--role", "operator")).Trim();
         var address = $"http://127.0.0.1:{FreePort()}";
         var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = new(address) };
         http.DefaultRequestHeaders.Authorization = new("ApiKey", key);
@@ -46,6 +48,13 @@ internal sealed class Server(RealLab lab, Process process, HttpClient http) : IA
         }
 
         return await http.GetFromJsonAsync<JsonElement>($"{run}/summary", Token);
+    }
+
+    public async Task KillAsync()
+    {
+        lab.Timeline.Note("kill -9");
+        process.Kill();
+        await _ended;
     }
 
     public async ValueTask DisposeAsync()
