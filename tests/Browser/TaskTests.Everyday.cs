@@ -73,20 +73,20 @@ public sealed partial class TaskTests
         await Definitions.ImportAsync(Shop.ReplaceLineEndings(" "), Token);
         await RunToSuccessAsync(new("shop") { Input = new Dictionary<string, object?> { ["Cluster"] = "demo" } });
         await using var window = await Window.OpenAsync(chromium, Server, AccessRole.Admin, 1440, 900);
-        var (page, designer) = (window.Page, new Designer(window));
+        var designer = new Designer(window);
         await designer.CreateAsync("Deploy");
 
         var request = await designer.AddAsync("HTTP", "HTTP Endpoint", 30, 30);
         await designer.WriteAsync(request, "Path", "shop");
         await designer.WriteAsync(request, "Request Timeout", "00:03:00");
-        var read = await AddForShopAsync("Get objects", 310, 30);
-        var apply = await AddImageAsync("${output:HttpEndpoint1.QueryStringData.image}", 620, 30);
-        var wait = await AddForShopAsync("Wait for condition", 30, 140);
+        var read = await AddForShopAsync(designer, "Get objects", 310, 30);
+        var apply = await AddImageAsync(designer, "${output:HttpEndpoint1.QueryStringData.image}", 620, 30);
+        var wait = await AddForShopAsync(designer, "Wait for condition", 30, 140);
         await designer.WriteAsync(wait, "Condition", "rollout");
         await designer.WriteAsync(wait, "Deadline", "00:05:00");
         var good = await designer.AddAsync("HTTP", "HTTP Response", 450, 140);
         await designer.WriteAsync(good, "Content", "deployed");
-        var back = await AddImageAsync("${output:GetObjects1.Objects.0.spec.template.spec.containers.0.image}", 30, 270);
+        var back = await AddImageAsync(designer, "${output:GetObjects1.Objects.0.spec.template.spec.containers.0.image}", 30, 270);
         var bad = await designer.AddAsync("HTTP", "HTTP Response", 340, 270);
         var fail = await designer.AddAsync("Actions", "Fail run", 640, 270);
         await designer.WriteAsync(fail, "Message", "${output:WaitForCondition1.Error}");
@@ -97,12 +97,7 @@ public sealed partial class TaskTests
         ];
         foreach (var (from, port, to) in lines)
             await designer.ConnectAsync(from, port, to);
-        await designer.ChooseAsync(bad, "Status Code", "500 InternalServerError");
-        await designer.FillAsync(bad, "Content", "Rolled back. ");
-        await page.ClickAsync(".input-list :text('Insert an output')");
-        await window.ShootAsync("task-deploy");
-        await page.ClickAsync(".input-list :text('WaitForCondition1.Error')");
-        await page.Keyboard.PressAsync("Tab");
+        await AnswerWithCauseAsync(window, designer, bad);
         await designer.PublishAsync();
 
         (await DeployAsync("nginx:2")).ShouldBe((HttpStatusCode.OK, "deployed"));
@@ -110,26 +105,6 @@ public sealed partial class TaskTests
         status.ShouldBe(HttpStatusCode.InternalServerError, text);
         text.ShouldMatch("^Rolled back. .*ImagePullBackOff");
         window.Errors.ShouldBeEmpty();
-
-        async Task<string> AddForShopAsync(string name, int x, int y)
-        {
-            var step = await designer.AddAsync("Actions", name, x, y);
-            await designer.WriteAsync(step, "Kind", "Deployment");
-            await designer.WriteAsync(step, "Object name", "shop");
-            return step;
-        }
-
-        async Task<string> AddImageAsync(string image, int x, int y)
-        {
-            var step = await designer.AddAsync("Actions", "Apply objects", x, y);
-            await designer.WriteAsync(step, "Manifest", $$"""
-                apiVersion: apps/v1
-                kind: Deployment
-                metadata: {name: shop}
-                spec: {template: {spec: {containers: [{name: web, image: "{{image}}"}]} } }
-                """);
-            return step;
-        }
     }
 
     [Fact]
@@ -172,6 +147,36 @@ public sealed partial class TaskTests
         (await chat.NextAsync()).Body.ToJsonString().ShouldBe("""{"restarts":["prod/web"]}""");
         chat.HasMore.ShouldBeFalse();
         window.Errors.ShouldBeEmpty();
+    }
+
+    private static async Task<string> AddForShopAsync(Designer designer, string name, int x, int y)
+    {
+        var step = await designer.AddAsync("Actions", name, x, y);
+        await designer.WriteAsync(step, "Kind", "Deployment");
+        await designer.WriteAsync(step, "Object name", "shop");
+        return step;
+    }
+
+    private static async Task<string> AddImageAsync(Designer designer, string image, int x, int y)
+    {
+        var step = await designer.AddAsync("Actions", "Apply objects", x, y);
+        await designer.WriteAsync(step, "Manifest", $$"""
+            apiVersion: apps/v1
+            kind: Deployment
+            metadata: {name: shop}
+            spec: {template: {spec: {containers: [{name: web, image: "{{image}}"}]} } }
+            """);
+        return step;
+    }
+
+    private static async Task AnswerWithCauseAsync(Window window, Designer designer, string response)
+    {
+        await designer.ChooseAsync(response, "Status Code", "500 InternalServerError");
+        await designer.FillAsync(response, "Content", "Rolled back. ");
+        await window.Page.ClickAsync(".input-list :text('Insert an output')");
+        await window.ShootAsync("task-deploy");
+        await window.Page.ClickAsync(".input-list :text('WaitForCondition1.Error')");
+        await window.Page.Keyboard.PressAsync("Tab");
     }
 
     private async Task RunToSuccessAsync(StartRequest start)
