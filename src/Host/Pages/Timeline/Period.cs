@@ -76,5 +76,5 @@ internal sealed record Period(DateTimeOffset From, DateTimeOffset To, bool IsPas
         }
     }
 
-    public double PercentOf(DateTimeOffset time) => Math.Clamp(100 * (time - From) / (To - From), 0, 100);
+    public double PercentOf(DateTimeOffset time) => Math.Clamp((time - From) / (To - From), 0, 1) * 100;
 }

@@ -11,6 +11,9 @@ public sealed class OutlookTests
     private static readonly Period Week = new(Monday, Monday.AddDays(7), IsPast: false);
 
     [Fact]
+    public void The_bar_of_a_run_without_an_end_reaches_the_edge() => Week.PercentOf(DateTimeOffset.MaxValue).ShouldBe(100);
+
+    [Fact]
     public void A_freeze_lasts_for_whole_days_and_closes_their_windows()
     {
         var spec = new MaintenanceSpec
