@@ -44,6 +44,9 @@ public sealed class ReviveMasters : CloudActivity, IPreviewed
             return CloudStep.Waiting($"Master '{starting}' is starting");
 
         await survey.RequireWitnessAsync(damage);
+        foreach (var stopped in damage.With(MasterState.Stopped))
+            scope.Preview?.Warnings.Enqueue(WarningAbout(stopped));
+
         damage = damage.AfterStarts();
         if (damage.NeedsRestore)
             await DataLoss.OfEtcd(scope, "the newest data of its masters or backups").ConfirmAsync(scope);
@@ -56,6 +59,10 @@ public sealed class ReviveMasters : CloudActivity, IPreviewed
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
+
+    private static string WarningAbout(string stopped) =>
+        $"If '{stopped}' does not answer five minutes after its start, its machine is replaced. "
+        + "If most masters are lost then, etcd is restored.";
 
     private static async Task<CloudStep> PowerAsync(ClusterScope scope, DamageSurvey survey, string master)
     {

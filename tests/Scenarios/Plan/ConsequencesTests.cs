@@ -156,6 +156,7 @@ public sealed class ConsequencesTests
         var plan = await stage.SucceedAsync("recover demo --dry-run");
 
         plan.Steps().ShouldContain(step => step.Contains("Start") && step.Contains("demo-master-2"), plan.Output);
+        plan.Summary["warnings"].ShouldMatch("demo-master-2.* does not answer five minutes after its start, its machine is replaced");
     }
 
     private static Task ShouldAskForLaterVolumeAsync(Remote remote) =>

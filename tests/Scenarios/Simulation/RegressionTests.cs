@@ -13,6 +13,12 @@ public sealed class RegressionTests
     private const string Frozen = "maintenance: {freezes: [2027-01-05..2027-01-08]}";
     private const string Shop = "health: {http: [{name: shop, url: 'https://shop.example.org/healthz'}]}";
 
+    [Fact]
+    [Trait("Length", "long")]
+    public Task The_plan_of_a_recovery_says_that_a_stopped_master_may_be_replaced() => Script
+        .Of(masters: 1, "backup; masters-lost portal-stop-master@before")
+        .ShouldReachAsync("in the portal | 1 of 1 masters dies | cluster-recovery has succeeded");
+
     [Theory]
     [Trait("Length", "long")]
     [InlineData(1, "backup; own-clean-up#1", "own-clean-up has succeeded")]

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Records;
+using Masterplan.Host.Clusters.Plans;
 using Masterplan.Host.Simulation.Actors;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 
@@ -61,6 +62,13 @@ internal sealed class Plans
         if (GapOf(planned, deleted) is { } gap && !plan.Effects.Any(effect => effect.Contains("API", StringComparison.Ordinal)))
             return $"its plan does not announce that the API fails {gap}.";
 
+        // No plan can know whether a stopped master will boot, so it must say what happens otherwise.
+        if (DeletedAfterItsStart(plan, recorded) is { } master)
+        {
+            var isAnnounced = plan.Warnings.Any(warning => warning.StartsWith($"If '{master}'", StringComparison.Ordinal));
+            return isAnnounced ? null : $"its plan does not say that '{master}' may be replaced.";
+        }
+
         // A run may change more in the places that its plan has not reached.
         if (plan.Unreached.Count > 0)
         {
@@ -78,6 +86,16 @@ internal sealed class Plans
             ? !planned.PodsAfter.Contains(pod)
             : !planned.PodsBefore.Contains(pod);
     }
+
+    private static string? DeletedAfterItsStart(RunPreview plan, List<Change> recorded)
+    {
+        var started = InstancesOf(plan.Steps.Select(step => step.Data), Verbs.Start);
+        var deleted = InstancesOf(recorded.Select(change => change.Data), Verbs.Delete);
+        return plan.Workflow == WorkflowIds.Recovery ? started.Intersect(deleted).FirstOrDefault() : null;
+    }
+
+    private static IEnumerable<string> InstancesOf(IEnumerable<ChangeData> changes, string verb) =>
+        changes.Where(change => change.Kind == Subjects.Instance && change.Verb == verb).Select(change => change.Name);
 
     /// <summary>When the tests on real Kubernetes lose requests to the API. Null if they lose none.</summary>
     private static string? GapOf(Planned planned, Change? deleted) => planned.Typed.Arguments[0] switch
