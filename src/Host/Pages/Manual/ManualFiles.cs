@@ -7,6 +7,7 @@ internal sealed class ManualFiles
 
     private const string Folder = "docs/";
     private const string ContentsFile = $"{Folder}README.md";
+    private const string KeywordsFile = $"{Folder}keywords.txt";
 
     private static readonly Dictionary<string, string> Others = new(StringComparer.Ordinal)
     {
@@ -27,12 +28,21 @@ internal sealed class ManualFiles
             .Union(Others.Keys)
             .Select(file => ManualPage.Read(file, File.ReadAllText(Path.Combine(directory, file))))
             .ToDictionary(page => page.Path, StringComparer.Ordinal);
-        Search = new(_pages.Values.Where(page => page.File.StartsWith(Folder, StringComparison.Ordinal) && page != Contents), Contents);
+        Keywords = File.ReadLines(Path.Combine(directory, KeywordsFile))
+            .Where(line => !line.StartsWith('#'))
+            .Select(line => line.Split(':', 2))
+            .ToLookup(parts => $"{Root}/{parts[0]}", parts => parts[^1]);
+
+        var searched = _pages.Values.Where(page => page.File.StartsWith(Folder, StringComparison.Ordinal) && page != Contents);
+        Search = new(searched, Contents, Keywords);
     }
 
     public IEnumerable<ManualPage> Pages => _pages.Values;
 
     public ManualPage Contents => _pages[Root];
+
+    /// <summary>What readers may call the topics of a page, by its path.</summary>
+    public ILookup<string, string> Keywords { get; }
 
     public ManualSearch Search { get; }
 

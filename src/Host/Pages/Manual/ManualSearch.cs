@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Masterplan.Host.Pages.Manual;
 
-/// <summary>Ranks pages with BM25F: a word counts more in a title than in a heading, and more there than in the text.</summary>
+/// <summary>Ranks pages with BM25F: a word counts most in a title or among the keywords, then in a heading, then in the text.</summary>
 internal sealed partial class ManualSearch
 {
     public const int LongestQuery = 200;
@@ -13,7 +13,7 @@ internal sealed partial class ManualSearch
     private const double HeadingWeight = 3;
 
     /// <summary>BM25's k1 and b.</summary>
-    private const double Saturation = 3, LengthEffect = 0.75;
+    private const double Saturation = 6, LengthEffect = 0.75;
 
     private static readonly HashSet<string> Fillers =
     [
@@ -25,7 +25,7 @@ internal sealed partial class ManualSearch
 
     private readonly List<Entry> _entries;
 
-    public ManualSearch(IEnumerable<ManualPage> pages, ManualPage contents)
+    public ManualSearch(IEnumerable<ManualPage> pages, ManualPage contents, ILookup<string, string> keywords)
     {
         var lines = contents.Groups.SelectMany(group => group.Links).ToLookup(link => link.Path, link => link.Line);
         var texts = pages.Select(page => (Page: page, Words: WordsOf(string.Join(' ', page.Sections.Select(one => one.Text))))).ToList();
@@ -36,6 +36,7 @@ internal sealed partial class ManualSearch
             Add(text.Words, 1 / (1 - LengthEffect + (LengthEffect * text.Words.Count / usualLength)));
             Add(text.Page.Sections.Skip(1).SelectMany(section => WordsOf(section.Heading)).Distinct(), HeadingWeight);
             Add(lines[text.Page.Path].Append(text.Page.Title).SelectMany(WordsOf).Distinct(), TitleWeight);
+            Add(keywords[text.Page.Path].SelectMany(WordsOf).Distinct(), TitleWeight);
             return new Entry(text.Page, weights);
 
             void Add(IEnumerable<string> words, double weight)

@@ -51,6 +51,21 @@ public sealed partial class ManualTests
         missed.Count.ShouldBeLessThanOrEqualTo(2, string.Join('\n', missed));
     }
 
+    [Theory]
+    [InlineData("Velero", "tasks/backups")]
+    [InlineData("kured", "tasks/reboots")]
+    [InlineData("two of three masters are down, what now", "tasks/disaster-recovery")]
+    public void Search_knows_what_readers_call_a_topic(string question, string page) =>
+        Files.Search.Find(question)[0].Path.Split('#')[0].ShouldBe($"/docs/{page}");
+
+    [Fact]
+    public void Every_page_of_the_contents_has_keywords()
+    {
+        var pages = Files.Contents.Groups.SelectMany(group => group.Links).Select(link => link.Path);
+
+        Files.Keywords.Select(line => line.Key).ShouldBe(pages.Where(path => Files.Find(path)!.File.StartsWith("docs/", StringComparison.Ordinal)), ignoreOrder: true);
+    }
+
     [Fact]
     public void Any_text_is_a_query()
     {
