@@ -24,6 +24,9 @@ internal sealed class DependentKinds(UsageProbe probe, CancellationToken token)
     private readonly List<TrafficPath> _paths = [];
     private readonly Dictionary<string, JsonObject?> _discovery = [];
 
+    /// <summary>The test that began last, with its result so far.</summary>
+    private (TrafficPath Path, long Started)? _last;
+
     private KubernetesApi Api => probe.Api;
 
     /// <summary>Other tests judge an API server that does not answer, so these tests are then left out.</summary>
@@ -32,10 +35,22 @@ internal sealed class DependentKinds(UsageProbe probe, CancellationToken token)
         DependentKinds? kinds = null;
         var ended = await Observed.ReadAsync(probe.Scope, "Some kinds of objects", Patience,
             own => (kinds = new(probe, own.CancellationToken)).RunAsync());
-        return ended.Value ?? [.. kinds!._paths, Untested(ended.Reason)];
+        return ended.Value ?? [.. kinds!._paths, kinds.Unfinished(ended.Reason)];
     }
 
     private static TrafficPath Untested(string reason) => UsageProbe.PathTo("", UsageKinds.Write).Skipped(reason);
+
+    /// <summary>A test that has failed or waited long when the time ends may hide a fault.</summary>
+    private TrafficPath Unfinished(string reason)
+    {
+        if (_last is not var (path, started))
+            return Untested(reason);
+        if (path.Result == TrafficPath.Fails)
+            return path.Unknown(path.Detail);
+
+        var waited = probe.Scope.Clock.GetElapsedTime(started);
+        return waited > Lasting ? path.Unknown($"A request for '{path.To}' got no answer in {waited.TotalSeconds:0} s.") : Untested(reason);
+    }
 
     private async Task<TrafficPath[]> RunAsync()
     {
@@ -78,8 +93,10 @@ internal sealed class DependentKinds(UsageProbe probe, CancellationToken token)
     {
         var (clock, attempt) = (probe.Scope.Clock, 1);
         var started = clock.GetTimestamp();
+        _last = (working, started);
         while (await findFault() is { } fault)
         {
+            _last = (fault, started);
             if (HasFailed(fault.To))
                 return;
             if (attempt++ == Attempts || clock.GetElapsedTime(started) > Lasting)
