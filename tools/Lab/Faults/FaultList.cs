@@ -151,18 +151,7 @@ internal static class FaultList
             spec: {policyName: lab-fault, validationActions: [Deny]}
             """),
         Objects("webhook-dead", "webhook",
-            """
-            apiVersion: admissionregistration.k8s.io/v1
-            kind: ValidatingWebhookConfiguration
-            metadata: {name: lab-fault}
-            webhooks:
-            - name: fault.example.org
-              failurePolicy: Fail
-              sideEffects: None
-              admissionReviewVersions: [v1]
-              clientConfig: {service: {namespace: default, name: lab-fault}}
-              rules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}]
-            """),
+            Webhook("""apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]""")),
 
         // The controller stays ready, because its probe does not use the node's address.
         Rule("ingress-port-dead", Place.Worker, "! -d 127.0.0.1 -p tcp --dport 30080 -j DROP", "ingress"),
@@ -209,4 +198,18 @@ internal static class FaultList
 
     private static string ProcessOf(string container) =>
         "$(crictl inspect --output go-template --template '{{.info.pid}}' " + $"$(crictl ps --quiet --name {container}))";
+
+    /// <summary>A webhook that fails closed. By default, its Service does not exist.</summary>
+    public static string Webhook(string rule, string backend = "{service: {namespace: default, name: lab-fault}}") => $$"""
+        apiVersion: admissionregistration.k8s.io/v1
+        kind: ValidatingWebhookConfiguration
+        metadata: {name: lab-fault}
+        webhooks:
+        - name: fault.example.org
+          failurePolicy: Fail
+          sideEffects: None
+          admissionReviewVersions: [v1]
+          clientConfig: {{backend}}
+          rules: [{ {{rule}} }]
+        """;
 }

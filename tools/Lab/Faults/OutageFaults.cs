@@ -86,18 +86,7 @@ internal static class OutageFaults
             """.Replace("PAUSE", Activities.Nodes.Files.Images.Pause, StringComparison.Ordinal)),
         Rule("kubelet-port-closed", Place.Worker, "-i eth0 -p tcp --dport 10250 -j DROP", "log", "node-network"),
         Objects("webhook-blocks-nodes", "webhook",
-            """
-            apiVersion: admissionregistration.k8s.io/v1
-            kind: ValidatingWebhookConfiguration
-            metadata: {name: lab-fault}
-            webhooks:
-            - name: fault.example.org
-              failurePolicy: Fail
-              sideEffects: None
-              admissionReviewVersions: [v1]
-              clientConfig: {service: {namespace: default, name: lab-fault}}
-              rules: [{apiGroups: ["*"], apiVersions: [v1], operations: [UPDATE], resources: [nodes, leases]}]
-            """),
+            Webhook("""apiGroups: ["*"], apiVersions: [v1], operations: [UPDATE], resources: [nodes, leases]""")),
 
         // The packets of pods leave the node with their own addresses.
         new("masquerade-lost", Place.Worker, "outbound", "api")

@@ -47,8 +47,8 @@ internal static class UsageFaults
 
     public static IReadOnlyList<Fault> All { get; } =
     [
-        Webhook("secrets"),
-        Webhook("configmaps"),
+        Blocked("secrets"),
+        Blocked("configmaps"),
 
         // kubernetes/kubernetes#118357
         new("conversion-dead", Place.Cluster, "conversion")
@@ -98,18 +98,8 @@ internal static class UsageFaults
         },
     ];
 
-    private static Fault Webhook(string plural) => Objects($"{plural}-blocked", "write", $$"""
-        apiVersion: admissionregistration.k8s.io/v1
-        kind: ValidatingWebhookConfiguration
-        metadata: {name: lab-fault}
-        webhooks:
-        - name: fault.example.org
-          failurePolicy: Fail
-          sideEffects: None
-          admissionReviewVersions: [v1]
-          clientConfig: {{WrongBackend}}
-          rules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [{{plural}}]}]
-        """);
+    private static Fault Blocked(string plural) => Objects($"{plural}-blocked", "write",
+        Webhook($"""apiGroups: [""], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [{plural}]""", WrongBackend));
 
     private static string Ingress(string name) => $$"""
         apiVersion: networking.k8s.io/v1
