@@ -32,13 +32,7 @@ public sealed class WorstDayTests(RealCluster cluster) : RealTests(cluster)
         await Cluster.ShouldHaveServedAsync();
 
         var lost = Now;
-        using (var api = Lab.Cloud.OpenApi())
-        {
-            foreach (var master in new[] { $"{Name}-master-2", $"{Name}-master-3" })
-                await api.Instances.DeleteAsync(Lab.Cloud.Node(master).Machine.Id, TestContext.Current.CancellationToken);
-        }
-
-        await Wait.UntilAsync(() => Lab.Cloud.Nodes.Count == 3, () => "The masters were not deleted.");
+        await DeleteAsync($"{Name}-master-2", $"{Name}-master-3");
         var plan = await Cluster.PlanAsync("recover", Name);
         var recovery = await Lab.RunAsync("recover", Name, "--yes");
 
@@ -47,6 +41,28 @@ public sealed class WorstDayTests(RealCluster cluster) : RealTests(cluster)
         await Cluster.ShouldHaveNodesAsync(workers: 2, Lab.OldVersion);
         var withoutQuorum = new Gap(lost, recovery.TimeOf("Completed", "StartControlPlane"), Route.Api);
         await Cluster.ShouldHaveServedAsync([withoutQuorum, .. Announcements.OfRestore(plan, recovery)]);
+    }
+
+    /// <summary>The other masters are as a removal leaves them just before it shrinks etcd.</summary>
+    [RealFact]
+    public async Task Cluster_is_recovered_after_losing_its_last_API_server()
+    {
+        const string Withdraw = "cd /etc/kubernetes/manifests; rm kube-apiserver.yaml kube-controller-manager.yaml kube-scheduler.yaml";
+        await Cluster.BuildOnceAsync();
+        await Cluster.ShouldHaveServedAsync();
+
+        var lost = Now;
+        await Lab.Cloud.Node($"{Name}-master-2").RunAsync("sh", "-ec", Withdraw);
+        await Lab.Cloud.Node($"{Name}-master-3").RunAsync("sh", "-ec", Withdraw);
+        await DeleteAsync($"{Name}-master-1");
+
+        (await Lab.PrintAsync("status", Name)).ShouldContain($"masterplan recover {Name}");
+        var plan = await Cluster.PlanAsync("recover", Name);
+        var recovery = await Lab.RunAsync("recover", Name, "--yes");
+
+        await Cluster.ShouldHaveNodesAsync(workers: 2, Lab.OldVersion);
+        var withoutApi = new Gap(lost, recovery.TimeOf("Completed", "StartControlPlane"), Route.Api);
+        await Cluster.ShouldHaveServedAsync([withoutApi, .. Announcements.OfRestore(plan, recovery)]);
     }
 
     [RealFact]
@@ -63,6 +79,16 @@ public sealed class WorstDayTests(RealCluster cluster) : RealTests(cluster)
         var word = await Cluster.KubectlAsync("get", "secret", "login", "--namespace=shop", "-o", "jsonpath={.data.word}");
         Convert.FromBase64String(word).ShouldBe("sesame"u8.ToArray());
         await Cluster.ShouldHaveServedAsync();
+    }
+
+    private async Task DeleteAsync(params string[] masters)
+    {
+        var left = Lab.Cloud.Nodes.Count - masters.Length;
+        using var api = Lab.Cloud.OpenApi();
+        foreach (var master in masters)
+            await api.Instances.DeleteAsync(Lab.Cloud.Node(master).Machine.Id, TestContext.Current.CancellationToken);
+
+        await Wait.UntilAsync(() => Lab.Cloud.Nodes.Count == left, () => "The masters were not deleted.");
     }
 
     private async Task ReplaceMasterAsync(string master)

@@ -30,6 +30,11 @@ internal sealed record Damage(IReadOnlyDictionary<string, MasterState> Masters, 
     /// </summary>
     public bool IsHalfRestored { get; init; }
 
+    /// <summary>
+    /// A removal has stopped the API servers of all survivors, and a replacement needs one.
+    /// </summary>
+    public bool LacksApiServer { get; init; }
+
     public List<string> Lost => With(MasterState.Deleted, MasterState.Silent, MasterState.Stopped, MasterState.Empty);
 
     public bool HasMajority => Lost.Count * 2 < Masters.Count;
@@ -37,7 +42,7 @@ internal sealed record Damage(IReadOnlyDictionary<string, MasterState> Masters, 
     public RecoveryWay Way => this switch
     {
         { Lost: [], HasQuorum: true } or { Lost: [], IsHalfRestored: false } => RecoveryWay.NothingLost,
-        { HasQuorum: true, IsHalfRestored: false } => RecoveryWay.ReplaceMasters,
+        { HasQuorum: true, IsHalfRestored: false, LacksApiServer: false } => RecoveryWay.ReplaceMasters,
         _ when Lost.Count < Masters.Count => RecoveryWay.KeepSurvivor,
         _ => RecoveryWay.RestoreBackup,
     };

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Health;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
@@ -38,7 +39,12 @@ internal sealed class DamageSurvey(ClusterScope scope)
         var hasQuorum = views.Exists(view => view.HasQuorum);
         var isHalfRestored = alive.Exists(row => row.ConfiguredAt is null);
         var mustRebuild = needsNewAddresses && !hasQuorum;
-        return new(states, hasQuorum) { IsHalfRestored = isHalfRestored || mustRebuild };
+        var damage = new Damage(states, hasQuorum) { IsHalfRestored = isHalfRestored || mustRebuild };
+        if (damage.Way != RecoveryWay.ReplaceMasters || damage.With(MasterState.Alive).Count > alive.Count)
+            return damage;
+
+        var manifests = await Task.WhenAll(alive.Select(row => HasApiServerAsync(row.Name)));
+        return damage with { LacksApiServer = !manifests.Contains(true) };
     }
 
     /// <summary>If no node at all answers, the fault is probably in this host's network, and the masters may be well.</summary>
@@ -128,6 +134,14 @@ internal sealed class DamageSurvey(ClusterScope scope)
             scope.Preview?.NoteSilence(master, silence);
             throw new NodeException(silence, isTransient: true);
         }
+    }
+
+    /// <summary>Asks for the manifest, because a server that has one may only be slow.</summary>
+    private async Task<bool> HasApiServerAsync(string master)
+    {
+        await using var node = await MovedMachines.OpenAsync(scope, master);
+        var test = new NodeCommand("test", "-e", MachineFacts.ManifestOf(StaticPods.ApiServer));
+        return (await node.AskAsync(test, scope.CancellationToken)).Succeeded;
     }
 
     /// <summary>Only kubernetes-etcd counts. While it accepts writes, a rebuild would lose some.</summary>

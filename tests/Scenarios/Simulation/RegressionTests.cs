@@ -27,6 +27,14 @@ public sealed class RegressionTests
 
     [Theory]
     [Trait("Length", "long")]
+    [InlineData("masters-lost#22@14")]
+    [InlineData("masters-lost#22@14 cancel@14 spec-flag@14")]
+    public Task A_recovery_helps_if_a_removal_has_stopped_all_other_API_servers(string events) => Script
+        .Of(masters: 3, $"backup; worker-add; master-remove {events}")
+        .ShouldReachAsync("1 of 3 masters dies | No API server is left | cluster-recovery has succeeded");
+
+    [Theory]
+    [Trait("Length", "long")]
     [InlineData(1, "backup; own-clean-up#1", "own-clean-up has succeeded")]
     [InlineData(3, "backup; master-dies#1; master-dies#2", "master-repair has succeeded | master-repair has succeeded")]
     public Task Neither_a_persons_run_nor_a_repair_waits_for_a_window(int masters, string episodes, string situation)

@@ -4,6 +4,7 @@ using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
 
@@ -22,7 +23,7 @@ internal sealed class MachineRule : IHealthRule
     {
         var lost = snapshot.Plan.Masters.Select(master => master.Name).Where(snapshot.IsLost).ToList();
         var moved = snapshot.Moved;
-        var quorum = OfQuorum(snapshot, lost);
+        var quorum = OfQuorum(snapshot, lost) ?? OfLastApiServer(snapshot, lost);
         if (quorum is not null)
             yield return quorum;
 
@@ -66,13 +67,7 @@ internal sealed class MachineRule : IHealthRule
         if (!hasLostQuorum && !(isRestoring && lost.Count > 0))
             return null;
 
-        var quorum = new Condition("quorum", "machine", lost is [var only] ? only : null)
-        {
-            Kind = ConditionKind.Machine,
-            IsOfFailedNode = true,
-            IsGrave = true,
-            Nodes = lost,
-        };
+        var quorum = OfMasters(lost);
         var names = string.Join(" and ", lost.Select(name => $"'{name}'"));
         var cause = hasLostQuorum ? $"etcd has no quorum without {names}." : $"The restore cannot continue without {names}.";
         var areAllSilent = lost.Count == snapshot.Plan.Masters.Count && !lost.Exists(snapshot.IsAbsent);
@@ -97,6 +92,34 @@ internal sealed class MachineRule : IHealthRule
 
         return quorum.Advise($"`masterplan recover {cluster}` starts or replaces them, and keeps the newest data.", remedies);
     }
+
+    /// <summary>A removal stops the API servers of the masters that leave, and a replacement needs one.</summary>
+    private static Condition? OfLastApiServer(ClusterSnapshot snapshot, List<string> lost)
+    {
+        var manifest = MachineFacts.ManifestOf(StaticPods.ApiServer);
+        var survivors = snapshot.BuiltMasters.Except(lost).ToList();
+        var haveNone = survivors.TrueForAll(master => snapshot.FactsOf(master)?.MissingFiles.Contains(manifest) == true);
+        if (lost.Count == 0 || survivors.Count == 0 || !haveNone)
+            return null;
+
+        var names = string.Join(" and ", lost.Select(name => $"'{name}'"));
+        var command = $"recover {snapshot.Cluster}";
+        return OfMasters(lost)
+            .Fails("No API server is left", $"The cluster has no API server without {names}.")
+            .Advise(
+                $"`masterplan {command}` starts or replaces what is away, and keeps the newest data.",
+                Remedy.StartMachine,
+                Remedy.RestartMachine,
+                Remedy.Run(Remedy.MasterLost, command));
+    }
+
+    private static Condition OfMasters(List<string> lost) => new("quorum", "machine", lost is [var only] ? only : null)
+    {
+        Kind = ConditionKind.Machine,
+        IsOfFailedNode = true,
+        IsGrave = true,
+        Nodes = lost,
+    };
 
     private static Condition WithoutSsh(ClusterSnapshot snapshot, string first)
     {

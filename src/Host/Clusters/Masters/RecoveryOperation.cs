@@ -67,7 +67,7 @@ internal sealed class RecoveryOperation : Operation
             return [];
 
         var way = damage.AfterStarts().Way;
-        List<string> lines = [.. damage.Lost.Select(master => Describe(master, damage.Masters[master])), Describe(way)];
+        List<string> lines = [.. damage.Lost.Select(master => Describe(master, damage.Masters[master])), Describe(damage.AfterStarts())];
         if (await ChooseNewestData.FindBackupAsync(cluster) is { } backup)
         {
             var condition = way == RecoveryWay.RestoreBackup ? "The" : "Only if no master has newer data, the";
@@ -101,10 +101,12 @@ internal sealed class RecoveryOperation : Operation
         };
     }
 
-    private static string Describe(RecoveryWay way) => way switch
+    private static string Describe(Damage damage) => damage.Way switch
     {
         RecoveryWay.NothingLost => "The masters keep their data, so no object is lost.",
         RecoveryWay.ReplaceMasters => "etcd keeps its quorum, so the lost masters are replaced, and no object is lost.",
+        RecoveryWay.KeepSurvivor when damage.LacksApiServer =>
+            "No surviving master has an API server, so the control plane is rebuilt from their data.",
         RecoveryWay.KeepSurvivor => "etcd has no quorum, and is rebuilt from a surviving master. Writes that it had not applied are lost.",
         _ => "No master is left.",
     };
