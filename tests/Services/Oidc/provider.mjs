@@ -6,7 +6,8 @@ import Provider from "oidc-provider";
 
 const { port, secret, redirect, pushes, fault } = JSON.parse(process.argv[2]);
 const groups = { ada: ["staff", "platform"], eve: ["staff"] };
-const key = generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey.export({ format: "jwk" });
+// Node 20 can deadlock if it collects garbage while it exports a key that it has just generated.
+const key = generateKeyPairSync("rsa", { modulusLength: 2048, privateKeyEncoding: { format: "jwk" } }).privateKey;
 
 const provider = new Provider(`http://localhost:${port}`, {
   clients: [{ client_id: "masterplan", client_secret: secret, redirect_uris: [redirect] }],
