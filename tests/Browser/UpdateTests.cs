@@ -61,9 +61,10 @@ public sealed class UpdateTests(Chromium chromium) : BrowserTests
         await using var window = await Window.OpenAsync(chromium, Server, AccessRole.Admin, 1280, 900);
         var page = window.Page;
         await page.GotoAsync("/clusters/new");
+        await page.FillAsync("[name=name]", "demo");
         await page.ClickAsync(".presets >> text=Trial");
         await page.WaitForSelectorAsync(".presets [aria-current]:has-text('Trial')");
-        await page.FillAsync("[name=name]", "demo");
+        (await page.InputValueAsync("[name=name]")).ShouldBe("demo");
         await StartAsync(window);
         await page.GotoAsync("/clusters/demo");
         await page.ClickAsync("#spec a:has-text('Apply spec')");

@@ -8,6 +8,7 @@ using Masterplan.Host.Clusters.Claims;
 using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Clusters.Plans;
 using Masterplan.Host.Clusters.Steering;
+using Masterplan.Host.Elsa.Requests;
 using Masterplan.Host.Pages.Clusters;
 using Masterplan.Host.Pages.Manual;
 using Masterplan.Runtime.Authoring;
@@ -82,7 +83,7 @@ internal static class OperationPages
             return Message.NotFound();
 
         var spec = Filled(FormField.Of(BootstrapOperation.Spec) with { Value = preset.Yaml }, posted);
-        var view = new FormView(new(posted?[Name] ?? "", "New cluster", IsNew: true), [spec], faults)
+        var view = new FormView(new(posted?[Name] ?? context.Request.Text(Name) ?? "", "New cluster", IsNew: true), [spec], faults)
         {
             Manual = ManualTopics.NewCluster,
             Spec = new(spec.Value, null, await context.Service<SpecChoices>().ReadAsync(context.RequestAborted)),

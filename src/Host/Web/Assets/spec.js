@@ -100,6 +100,16 @@
     document.getElementById('add-pool').focus();
   });
 
+  // A preset loads another page, which should keep the name.
+  editor.querySelector('.presets')?.addEventListener('click', ({ target }) => {
+    const link = target.closest('a');
+    if (!link)
+      return;
+    const address = new URL(link.href);
+    address.searchParams.set('name', editor.querySelector('[name=name]').value);
+    link.href = address;
+  });
+
   // The next change in a field would overwrite what was typed into the YAML.
   const guard = () => {
     fields.disabled = yaml.value !== generated;
