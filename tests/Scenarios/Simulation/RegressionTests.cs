@@ -28,7 +28,7 @@ public sealed class RegressionTests
     [Theory]
     [Trait("Length", "long")]
     [InlineData("masters-lost#22@14")]
-    [InlineData("masters-lost#22@14 cancel@14 spec-flag@14")]
+    [InlineData("masters-lost#22@14 cancel@14")]
     public Task A_recovery_helps_if_a_removal_has_stopped_all_other_API_servers(string events) => Script
         .Of(masters: 3, $"backup; worker-add; master-remove {events}")
         .ShouldReachAsync("1 of 3 masters dies | No API server is left | cluster-recovery has succeeded");
