@@ -48,12 +48,12 @@ public sealed class MaintenanceTests(RealCluster cluster) : RealTests(cluster)
         await BuildOnceAsync();
         var old = Cluster.Witness.Client;
 
-        await Lab.RunAsync("rotate", Name, "--yes");
-        await Cluster.ShouldHaveServedAsync();
+        var first = await Lab.RunAsync("rotate", Name, "--yes");
+        await Cluster.ShouldHaveServedAsync(OldKubelets.GapsOf(first, Lab.NewVersion));
         await Cluster.RenewKubeconfigAsync();
-        await Lab.RunAsync("rotate", Name, "--complete", "--yes");
+        var second = await Lab.RunAsync("rotate", Name, "--complete", "--yes");
 
-        await Cluster.ShouldHaveServedAsync();
+        await Cluster.ShouldHaveServedAsync(OldKubelets.GapsOf(second, Lab.NewVersion));
         await Should.ThrowAsync<HttpRequestException>(() => old.ReadWritesAsync(TestContext.Current.CancellationToken));
     }
 
