@@ -66,15 +66,15 @@ internal sealed class RecoveryOperation : Operation
         if (damage.Way == RecoveryWay.NothingLost)
             return [];
 
-        var way = damage.AfterStarts().Way;
-        List<string> lines = [.. damage.Lost.Select(master => Describe(master, damage.Masters[master])), Describe(damage.AfterStarts())];
+        var expected = damage.AfterStarts();
+        List<string> lines = [.. damage.Lost.Select(master => Describe(master, damage.Masters[master])), Describe(expected)];
         if (await ChooseNewestData.FindBackupAsync(cluster) is { } backup)
         {
-            var condition = way == RecoveryWay.RestoreBackup ? "The" : "Only if no master has newer data, the";
+            var condition = expected.Way == RecoveryWay.RestoreBackup ? "The" : "Only if no master has newer data, the";
             lines.Add($"{condition} cluster returns to backup {BackupHistory.Describe(backup)}, and loses later changes.");
-            if (way == RecoveryWay.RestoreBackup)
+            if (expected.Way == RecoveryWay.RestoreBackup)
                 lines.AddRange(await ClaimedVolumes.LostSinceAsync(cluster, backup));
-            if (damage.AfterStarts().NeedsRestore)
+            if (expected.NeedsRestore)
                 lines.Add(RepeatedWork.Rule);
         }
 
