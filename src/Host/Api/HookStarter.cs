@@ -29,7 +29,7 @@ internal sealed class HookStarter(IServiceProvider services, IWorkflowInstances 
     {
         var (hook, phase, key) = claim.Call!;
         var request = await new HookRequests(services, token).PrepareAsync(claim, hook, phase);
-        await OwnStartCheck.PassAsync(services, request.DefinitionVersionId!, claim.Cluster, token);
+        await OwnStartCheck.PassAsync(services, request.DefinitionVersionId!, claim.Cluster, token, mayBeDeleted: phase == HookPhase.After);
         request.Input[MarkKey] = new Dictionary<string, object?> { ["run"] = claim.Run };
         request.Input[UsersRuns.UnconfirmedKey] = true;
         request = request with { IdempotencyKey = key, Starter = await Get<UsersRuns>().StarterOfAsync(claim.Run, token) };

@@ -11,11 +11,12 @@ namespace Masterplan.Host.Api;
 internal static class OwnStartCheck
 {
     public static async Task PassAsync(
-        IServiceProvider services, WorkflowDefinition workflow, string cluster, CancellationToken token)
+        IServiceProvider services, WorkflowDefinition workflow, string cluster, CancellationToken token, bool mayBeDeleted = false)
     {
         Caller.Require([cluster, .. OwnInputs.OtherClusters(workflow, cluster)]);
         var (scope, checks) = (new OperationScope(services, RunInput.Of(cluster), token), services.GetRequiredService<ClusterChecks>());
-        await scope.KnownAsync();
+        if (!mayBeDeleted)
+            await scope.KnownAsync();
         await checks.UsableAsync(cluster, token);
         await scope.CheckRecordsAsync();
 
@@ -28,10 +29,11 @@ internal static class OwnStartCheck
         }
     }
 
-    public static async Task PassAsync(IServiceProvider services, string versionId, string cluster, CancellationToken token)
+    public static async Task PassAsync(
+        IServiceProvider services, string versionId, string cluster, CancellationToken token, bool mayBeDeleted = false)
     {
         if (await services.GetRequiredService<IWorkflowDefinitions>().FindByVersionIdAsync(versionId, token) is { } workflow)
-            await PassAsync(services, workflow, cluster, token);
+            await PassAsync(services, workflow, cluster, token, mayBeDeleted);
     }
 
     private static IEnumerable<string> MayCreate(WorkflowDefinition workflow) => DefinitionNodes.All(workflow.Document["root"])
