@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Masterplan.Activities.Specs;
 using Masterplan.Lab.Tests;
 using Masterplan.Real.Watching;
@@ -23,7 +22,7 @@ internal static class OldKubelets
 
         var warnings = run.Lines
             .Where(line => line.Says("had no rule for an endpoint") && line.Says("kube-dns"))
-            .Select(TimeOf)
+            .Select(line => line.Time())
             .ToList();
         return
         [
@@ -37,8 +36,6 @@ internal static class OldKubelets
         ];
 
         IEnumerable<DateTimeOffset> TimesOf(string happened, string worker) =>
-            run.Lines.Where(line => line.Is(happened, Step, worker)).Select(TimeOf);
+            run.Lines.Where(line => line.Is(happened, Step, worker)).Select(line => line.Time());
     }
-
-    private static DateTimeOffset TimeOf(JsonElement line) => line.GetProperty("time").GetDateTimeOffset();
 }
