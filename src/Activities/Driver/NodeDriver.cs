@@ -88,6 +88,7 @@ internal sealed class NodeDriver(ClusterScope scope, INode node, NodeConfigurati
         _ when scope.Preview is not null => null,
         Act.AwaitInfraEtcd => _changes.RestartsInfraEtcd ? Progress.NotYet($"infra-etcd on '{node.Name}' is restarting") : null,
         Act.AwaitUnits => await WaitForUnitsAsync(),
+        Act.AwaitKubelet => _proxy.WaitForKubelet(),
         Act.AwaitPods => await StaticPodChange.WaitAsync(scope, node, pods),
         Act.AwaitProxy => await _proxy.WaitAsync(),
         Act.AwaitApiServer => IsMaster ? await scope.WaitForApiServerAsync(node.Name) : null,
@@ -109,6 +110,9 @@ internal sealed class NodeDriver(ClusterScope scope, INode node, NodeConfigurati
     /// <summary>A trial must see a unit that has crashed, and keeps the old files until no pod mounts them.</summary>
     private async Task WriteFilesAsync()
     {
+        if (_changes.Replaces(StaticPods.KubeProxy) && _changes.Units.Any(unit => unit.Name == NodeUnits.Kubelet))
+            _proxy.NoteKubeletRestart();
+
         if (_goal == NodeGoal.Trial && _changes is { Files: [], Units: [] })
             await SettingsInventory.BeginAsync(scope, node, desired);
         else if (_goal == NodeGoal.Trial && scope.Preview is not null)

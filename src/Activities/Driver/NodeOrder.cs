@@ -23,7 +23,7 @@ internal static class NodeOrder
     }
 
     private static IEnumerable<Stage> OfWorker(IReadOnlyList<string> pods) =>
-        [new(Act.Files), new(Act.Overwrite, [.. pods.Except([StaticPods.Haproxy])]), new(Act.Relay)];
+        [new(Act.Files), new(Act.AwaitKubelet), new(Act.Overwrite, [.. pods.Except([StaticPods.Haproxy])]), new(Act.Relay)];
 
     /// <summary>
     /// The old kube-proxy has to see the evicted pods leave. An only master has no API server while its pods change,
@@ -43,7 +43,11 @@ internal static class NodeOrder
 
     private static IEnumerable<Stage> OneByOne(IReadOnlyList<string> pods, bool awaitsApiServer)
     {
-        List<Stage> stages = [.. Alone(StaticPods.Etcd, pods), .. OfProxy(pods), .. Alone(StaticPods.ApiServer, pods)];
+        List<Stage> stages = [.. Alone(StaticPods.Etcd, pods)];
+        if (pods.Contains(StaticPods.KubeProxy))
+            stages.AddRange([new(Act.AwaitKubelet), .. OfProxy(pods)]);
+
+        stages.AddRange(Alone(StaticPods.ApiServer, pods));
         if (awaitsApiServer && pods.Any(pod => pod is StaticPods.Etcd or StaticPods.ApiServer))
             stages.Add(new(Act.AwaitApiServer));
 
@@ -103,6 +107,9 @@ internal enum Act
     Relay,
     AwaitInfraEtcd,
     AwaitUnits,
+
+    /// <summary>Keeps the old kube-proxy until a restarted kubelet has reported its pods.</summary>
+    AwaitKubelet,
     AwaitPods,
     AwaitProxy,
     AwaitApiServer,

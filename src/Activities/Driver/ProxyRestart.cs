@@ -8,6 +8,8 @@ namespace Masterplan.Activities.Driver;
 /// <summary>Follows a restart of kube-proxy, until its rules are complete.</summary>
 internal sealed class ProxyRestart(ClusterScope scope, INode node)
 {
+    private const string KubeletSince = "KubeletRestartedSince";
+
     /// <summary>kube-proxy may need the API server that changes next. The gate reports one that stays away.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
@@ -15,6 +17,9 @@ internal sealed class ProxyRestart(ClusterScope scope, INode node)
 
     /// <summary>kube-proxy listens shortly before it writes its first rules.</summary>
     private static readonly TimeSpan FirstSync = TimeSpan.FromSeconds(2);
+
+    /// <summary>A kubelet reports its pods about three seconds after its restart.</summary>
+    private static readonly TimeSpan FirstReports = TimeSpan.FromSeconds(10);
 
     private string RestartedProperty => $"ProxyRestarted {node.Name}";
 
@@ -26,6 +31,21 @@ internal sealed class ProxyRestart(ClusterScope scope, INode node)
     {
         lock (scope.Context)
             scope.Context.SetProperty(RestartedProperty, isUnchecked);
+    }
+
+    public void NoteKubeletRestart() => TimeSince(KubeletSince);
+
+    /// <summary>
+    /// A kubelet that restarts can report ready pods as unready for a moment, and the old kube-proxy has to see them return.
+    /// No event marks the end of that time, and the API may be away.
+    /// </summary>
+    public Progress? WaitForKubelet()
+    {
+        if (Alone(() => scope.Context.GetProperty<string>($"{KubeletSince} {node.Name}")) is null)
+            return null;
+
+        var left = FirstReports - TimeSince(KubeletSince);
+        return left > TimeSpan.Zero ? Progress.NotYet($"The kubelet on '{node.Name}' is starting") with { Delay = left } : null;
     }
 
     /// <summary>Null once the new kube-proxy listens.</summary>

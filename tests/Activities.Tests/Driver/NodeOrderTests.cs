@@ -9,10 +9,11 @@ public sealed class NodeOrderTests
 
     [Theory]
     [InlineData("NewNode", OfMaster, "Files")]
-    [InlineData("Worker", "haproxy kube-proxy", "Files Overwrite Relay CheckProxy")]
-    [InlineData("Master", OfMaster, "Files AwaitInfraEtcd kubernetes-etcd kube-proxy AwaitProxy kube-apiserver kube-scheduler CheckProxy")]
+    [InlineData("Worker", "haproxy kube-proxy", "Files AwaitKubelet Overwrite Relay CheckProxy")]
+    [InlineData("Master", OfMaster,
+        "Files AwaitInfraEtcd kubernetes-etcd AwaitKubelet kube-proxy AwaitProxy kube-apiserver kube-scheduler CheckProxy")]
     [InlineData("Trial", OfMaster,
-        "Files AwaitUnits kubernetes-etcd kube-proxy AwaitProxy kube-apiserver AwaitApiServer kube-scheduler CheckProxy")]
+        "Files AwaitUnits kubernetes-etcd AwaitKubelet kube-proxy AwaitProxy kube-apiserver AwaitApiServer kube-scheduler CheckProxy")]
     [InlineData("Trial", "kube-scheduler", "Files AwaitUnits kube-scheduler")]
     [InlineData("Pods", "kube-apiserver kube-scheduler", "kube-apiserver kube-scheduler")]
     [InlineData("Pods", "kube-apiserver kube-proxy", "kube-proxy AwaitProxy kube-apiserver CheckProxy")]

@@ -27,9 +27,7 @@ internal static class Announcements
     }
 
     public static DateTimeOffset TimeOf(this EndedProgram run, string happened, string activity) =>
-        run.Lines.Last(line => line.Is(happened, activity)).Time();
-
-    public static DateTimeOffset Time(this JsonElement line) => line.GetProperty("time").GetDateTimeOffset();
+        run.Lines.Last(line => line.Is(happened, activity)).GetProperty("time").GetDateTimeOffset();
 
     private static bool Announces(JsonElement plan, string text) =>
         plan.GetProperty("effects").EnumerateArray().Any(effect => $"{effect}".Contains(text, StringComparison.Ordinal));

@@ -21,6 +21,12 @@ public sealed class TurnHazardsTests
         ShouldHoldAsync(exercise, HostHazards.FlappingEndpoints, "An endpoint leaves");
 
     [Theory]
+    [InlineData("a rotation")]
+    [InlineData("a leak")]
+    public Task Kube_proxy_outlasts_the_start_of_its_kubelet(string exercise) =>
+        ShouldHoldAsync(exercise, Hazard.None, "cluster-rotation has succeeded");
+
+    [Theory]
     [InlineData("a blocked reboot", "node-reboot", "Turn.Drain")]
     [InlineData("a replaced worker", "node-remove", "Turn.LastDrain")]
     public Task A_node_is_drained_as_planned_on_a_branch_without_the_drain(string exercise, string workflow, string drain) =>

@@ -16,8 +16,12 @@ internal sealed class Requests
 {
     private static readonly string[] AddOns = ["coredns", "nginx-ingress", "traefik"];
 
+    /// <summary>For this long after its restart, a real kubelet can report ready pods as unready.</summary>
+    private static readonly TimeSpan FirstReports = TimeSpan.FromSeconds(5);
+
     private readonly Scene _scene;
     private readonly Dictionary<string, RunPreview> _plans = new(StringComparer.Ordinal);
+    private HashSet<Guid> _following = [];
     private HashSet<Guid> _accepting = [];
     private HashSet<Guid> _routing = [];
     private HashSet<Guid> _servingApi = [];
@@ -41,6 +45,7 @@ internal sealed class Requests
         CheckEntries(workers);
         CheckRoutes(workers);
         CheckProxies(nodes);
+        CheckRestarts(nodes);
         CheckBackends();
     }
 
@@ -84,6 +89,23 @@ internal sealed class Requests
 
         static bool IsEvicted(JsonObject pod) => pod.IsEnding() && BackendOf(pod) is not null;
     }
+
+    /// <summary>A kube-proxy that sees an endpoint leave, but not return, leaves an empty chain to its successor.</summary>
+    private void CheckRestarts(IReadOnlyList<NodeState> nodes)
+    {
+        var before = _following;
+        _following = [.. nodes.Where(node => node.Machine.Network.FollowsEndpoints).Select(node => node.Id)];
+        var hasty = nodes.FirstOrDefault(node => before.Contains(node.Id) && !_following.Contains(node.Id)
+            && node is { IsUp: true, IsCordoned: false }
+            && _scene.Now - node.Machine.Network.KubeletStartedAt < FirstReports);
+        if (hasty is not null && IsUndisturbedRunWithPlan())
+            Fail($"A Service can refuse requests from '{hasty.Name}', whose kube-proxy has stopped while its kubelet was starting.");
+    }
+
+    private bool IsUndisturbedRunWithPlan() =>
+        _scene.Injuries.Open.Count == 0
+        && !_scene.Runs.Has(WorkflowIds.Restore, WorkflowIds.Recovery)
+        && _scene.Runs.Active.Any(run => _plans.ContainsKey(run.Id) && IsUndisturbed(run));
 
     private bool IsUndisturbedChangeOfVersion() =>
         _scene.Injuries.Open.Count == 0

@@ -47,6 +47,8 @@ public sealed class NetworkStack(SimulatedMachine machine)
     /// <summary>Whether kube-proxy has started, and keeps the rules of Services up to date.</summary>
     public bool FollowsEndpoints => machine.Ports.All.Any(listener => listener.Process == "kube-proxy");
 
+    public DateTimeOffset? KubeletStartedAt { get; private set; }
+
     private bool RunsPodNetwork => machine.Units.IsActive("flanneld.service") || Runs("cilium-agent");
 
     /// <summary>The cluster that its kubelet joined last.</summary>
@@ -92,6 +94,8 @@ public sealed class NetworkStack(SimulatedMachine machine)
             Set(NetworkFault.LostMasquerading, isOn: false);
         }
 
+        if (program is "kubelet")
+            KubeletStartedAt = machine.World.Now;
         if (program is not "kube-proxy")
             return;
 
