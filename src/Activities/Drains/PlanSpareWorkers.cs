@@ -35,6 +35,8 @@ public sealed class PlanSpareWorkers : ClusterActivity, IPreviewed
 
         if (scope.Preview is null)
             Record(scope, spares.Workers);
+        else if (spares.LacksQuota)
+            scope.Warn("More spare workers start if the quota has room when the run reaches the workers.");
 
         scope.Context.Set(Spares, spares.Workers.Select(spare => spare.Name).ToList());
         scope.Context.Set(Pending, pending);

@@ -13,6 +13,8 @@ internal sealed record SparePlan(IReadOnlyList<PlannedNode> Workers, string? Sho
     /// <summary>A node's name is also the value of a label.</summary>
     private const int LongestName = 63;
 
+    public bool LacksQuota { get; private init; }
+
     public static async Task<SparePlan> ReadAsync(
         ClusterPlan plan,
         IReadOnlyCollection<string> drained,
@@ -56,7 +58,7 @@ internal sealed record SparePlan(IReadOnlyList<PlannedNode> Workers, string? Sho
             cause = "network.podCidr has no more /24 networks";
 
         var shortage = $"Only {granted.Count} of the {wanted.Count} spare workers start, because {cause}.";
-        return new(granted, $"maintenance.maxSurge: {shortage}");
+        return new(granted, $"maintenance.maxSurge: {shortage}") { LacksQuota = refused.Count > 0 };
     }
 
     private static long FreeSubnets(ClusterPlan plan)

@@ -152,6 +152,12 @@ public sealed class RegressionTests
 
     [Fact]
     [Trait("Length", "long")]
+    public Task A_plan_announces_the_spare_workers_that_a_later_quota_allows() => Script
+        .Of(masters: 1, "soak quota@before", Surge)
+        .ShouldReachAsync("The fault 'quota' is over | cluster-upgrade has succeeded");
+
+    [Fact]
+    [Trait("Length", "long")]
     public Task A_worker_that_a_suspended_run_has_not_replaced_is_reported() =>
         WithLateOperator(masters: 1, "quota portal-delete spec-flag")
             .ShouldReachAsync("suspended at 'Launch instance' | Nodes are not ready");

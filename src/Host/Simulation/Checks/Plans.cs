@@ -69,6 +69,10 @@ internal sealed class Plans
             return isAnnounced ? null : $"its plan does not say that '{master}' may be replaced.";
         }
 
+        // No plan can know whether the quota will have room later, so it must say what happens then.
+        if (plan.Warnings.Any(warning => warning.StartsWith("More spare workers start", StringComparison.Ordinal)))
+            recorded = WithoutLateSpares(plan, recorded);
+
         // A run may change more in the places that its plan has not reached.
         if (plan.Unreached.Count > 0)
         {
@@ -85,6 +89,15 @@ internal sealed class Plans
         bool IsPassing(string pod) => plan.Steps.Any(step => step.SubjectName == pod)
             ? !planned.PodsAfter.Contains(pod)
             : !planned.PodsBefore.Contains(pod);
+    }
+
+    private static List<Change> WithoutLateSpares(RunPreview plan, List<Change> recorded)
+    {
+        var late = InstancesOf(recorded.Select(change => change.Data), Verbs.Create)
+            .Except(InstancesOf(plan.Steps.Select(step => step.Data), Verbs.Create))
+            .Where(name => name.Contains("-spare", StringComparison.Ordinal))
+            .ToList();
+        return recorded.FindAll(change => !late.Exists(spare => change.What.Contains(spare, StringComparison.Ordinal)));
     }
 
     private static string? DeletedAfterItsStart(RunPreview plan, List<Change> recorded)
