@@ -69,10 +69,6 @@ internal sealed class Plans
             return isAnnounced ? null : $"its plan does not say that '{master}' may be replaced.";
         }
 
-        // No plan can know whether the quota will have room later, so it must say what happens then.
-        if (plan.Warnings.Any(warning => warning.StartsWith("More spare workers start", StringComparison.Ordinal)))
-            recorded = WithoutLateSpares(plan, recorded);
-
         // A run may change more in the places that its plan has not reached.
         if (plan.Unreached.Count > 0)
         {
@@ -80,7 +76,7 @@ internal sealed class Plans
             plan = plan with { Steps = [.. plan.Steps.Where(step => IsReached(step.Data))] };
         }
 
-        return PlanComparison.Differences(plan, recorded, IsPassing).FirstOrDefault();
+        return PlanComparison.Differences(plan, WithoutLateSpares(plan, recorded), IsPassing).FirstOrDefault();
 
         bool IsReached(ChangeData change) => Subjects.ChangeKindOf(change.Kind) == ChangeKind.Api
             ? change is { Verb: Verbs.Create or Verbs.Delete, Kind: Subjects.Instance }
@@ -91,8 +87,12 @@ internal sealed class Plans
             : !planned.PodsBefore.Contains(pod);
     }
 
+    /// <summary>No plan can know whether the quota will have room later, so it must say what happens then.</summary>
     private static List<Change> WithoutLateSpares(RunPreview plan, List<Change> recorded)
     {
+        if (!plan.Warnings.Any(warning => warning.StartsWith("More spare workers start", StringComparison.Ordinal)))
+            return recorded;
+
         var late = InstancesOf(recorded.Select(change => change.Data), Verbs.Create)
             .Except(InstancesOf(plan.Steps.Select(step => step.Data), Verbs.Create))
             .Where(name => name.Contains("-spare", StringComparison.Ordinal))
