@@ -4,8 +4,8 @@ using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Bench.Bootstrap;
 using Masterplan.Bench.Reports;
-using Masterplan.Host.Composition;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
+using Masterplan.Server.Composition;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Bench.Backups;

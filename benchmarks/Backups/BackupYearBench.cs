@@ -4,11 +4,11 @@ using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 using Masterplan.Bench.Reports;
-using Masterplan.Host.Clusters.Bootstrap;
 using Masterplan.Host.Commands;
-using Masterplan.Host.Simulation;
+using Masterplan.Operations.Clusters.Bootstrap;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Runtime.Runs;
+using Masterplan.Simulator;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -109,7 +109,7 @@ internal sealed class BackupYearBench(Life life, List<Dictionary<string, object>
                 backups.Write(cluster, id, etcd, 0, part);
 
             await backups.CompleteAsync(cluster, id, model.Snapshots, token);
-            await backups.PruneAsync(cluster, spec, token);
+            await backups.PruneAsync(cluster, spec, inUse: [], token);
             all = await CountAsync();
             if (count % (90 * PerDay) == 0)
                 await MeasureAsync(count / PerDay);

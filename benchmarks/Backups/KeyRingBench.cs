@@ -4,9 +4,9 @@ using Masterplan.Activities.KeyRings;
 using Masterplan.Activities.Records;
 using Masterplan.Bench.Bootstrap;
 using Masterplan.Bench.Reports;
-using Masterplan.Host.Composition;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Store;
+using Masterplan.Server.Composition;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Bench.Backups;

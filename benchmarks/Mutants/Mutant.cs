@@ -1,8 +1,7 @@
 using System.Text.Json.Nodes;
-using Masterplan.Host.Elsa.Definitions;
-using Masterplan.Host.Elsa.Definitions.Files;
-using Masterplan.Host.Elsa.Definitions.Shipped;
+using Masterplan.Operations.Workflows;
 using Masterplan.Scenarios.Simulation;
+using Masterplan.Server.Elsa.Definitions.Files;
 
 namespace Masterplan.Bench.Mutants;
 

@@ -4,10 +4,10 @@ using Masterplan.Activities.Steps;
 using Masterplan.Bench.Bootstrap;
 using Masterplan.Bench.Reports;
 using Masterplan.Host.Commands;
-using Masterplan.Host.Simulation;
-using Masterplan.Host.Simulation.Aiming;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Scenarios.Simulation;
+using Masterplan.Simulator;
+using Masterplan.Simulator.Aiming;
 
 namespace Masterplan.Bench.Mutants;
 

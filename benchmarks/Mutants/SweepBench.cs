@@ -1,11 +1,11 @@
 using System.CommandLine;
 using Masterplan.Bench.Reports;
 using Masterplan.Host.Commands;
-using Masterplan.Host.Elsa.Definitions.Files;
-using Masterplan.Host.Elsa.Definitions.Shipped;
-using Masterplan.Host.Simulation;
-using Masterplan.Host.Simulation.Aiming;
+using Masterplan.Operations.Workflows;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Server.Elsa.Definitions.Files;
+using Masterplan.Simulator;
+using Masterplan.Simulator.Aiming;
 
 namespace Masterplan.Bench.Mutants;
 

@@ -1,5 +1,5 @@
 using Masterplan.Host.Commands;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 
 var root = RootCommandFactory.Create();
 HintWriter.Install(root, args);

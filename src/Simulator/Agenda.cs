@@ -1,4 +1,4 @@
-namespace Masterplan.Host.Simulation;
+namespace Masterplan.Simulator;
 
 /// <summary>
 /// The things that happen at a later time, such as the end of an outage. No sleep passes one of them.

@@ -1,10 +1,10 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Interlocks;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 
-namespace Masterplan.Host.Simulation;
+namespace Masterplan.Simulator;
 
 /// <summary>Lets the sweep hold a run just before and just after its disruptive changes.</summary>
 internal sealed class ChangeWatch : IChangeWatcher
@@ -43,5 +43,11 @@ internal sealed class ChangeWatch : IChangeWatcher
 /// <summary>The instant before or after one kind of change of one step.</summary>
 internal sealed record Moment(string Step, string Change, Stakes Stakes, bool IsOnMaster, bool IsAfter)
 {
+    /// <summary>The run waits for a person's answer.</summary>
+    public bool IsApproval { get; private init; }
+
+    public static Moment OfApproval(string workflow) =>
+        new(workflow, "the answer", Stakes.None, IsOnMaster: false, IsAfter: false) { IsApproval = true };
+
     public override string ToString() => IsAfter ? $"after '{Change}' in {Step}" : $"before '{Change}' in {Step}";
 }

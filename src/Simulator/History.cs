@@ -1,7 +1,7 @@
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Simulation.Events;
+using Masterplan.Simulator.Events;
 
-namespace Masterplan.Host.Simulation;
+namespace Masterplan.Simulator;
 
 /// <summary>
 /// All that a seed chooses.

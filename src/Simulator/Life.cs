@@ -1,10 +1,10 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Simulation.Checks;
-using Masterplan.Host.Simulation.Events;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Simulator.Checks;
+using Masterplan.Simulator.Events;
 
-namespace Masterplan.Host.Simulation;
+namespace Masterplan.Simulator;
 
 /// <summary>Plays one history, from the bootstrap to the teardown, or to the first broken promise.</summary>
 internal sealed class Life
@@ -58,6 +58,7 @@ internal sealed class Life
             return new Outcome(history, [.. scene.Story.Lines], life._played, scene.Violation)
             {
                 ComparedPlans = life._plans.Compared,
+                Excuses = scene.Excuses.Used,
             };
         });
     }
@@ -260,4 +261,6 @@ internal sealed record Outcome(
     History History, IReadOnlyList<StoryLine> Story, IReadOnlyList<PlannedEvent> Played, Violation? Violation)
 {
     public int ComparedPlans { get; init; }
+
+    public IReadOnlyCollection<Excuse> Excuses { get; init; } = [];
 }

@@ -1,7 +1,7 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Simulation.Events;
+using Masterplan.Simulator.Events;
 
-namespace Masterplan.Host.Simulation;
+namespace Masterplan.Simulator;
 
 /// <summary>Counts which kinds of event have struck during the runs of which operations.</summary>
 internal sealed class Meetings

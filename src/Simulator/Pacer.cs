@@ -1,4 +1,4 @@
-namespace Masterplan.Host.Simulation;
+namespace Masterplan.Simulator;
 
 /// <summary>
 /// Lets time pass: step by step while something happens, and in sleeps of the whole world while nothing does.

@@ -1,11 +1,11 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Backups;
-using Masterplan.Host.Clusters.Certificates;
-using Masterplan.Host.Clusters.Health;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Simulation.Events;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Backups;
+using Masterplan.Operations.Clusters.Certificates;
+using Masterplan.Operations.Clusters.Health;
+using Masterplan.Simulator.Events;
 
-namespace Masterplan.Host.Simulation;
+namespace Masterplan.Simulator;
 
 /// <summary>
 /// A fixed design in which any 30 consecutive seeds aim every kind of event at every operation.

@@ -5,11 +5,11 @@ using Masterplan.Activities.Health;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Runbooks;
 using Masterplan.Activities.Upgrades;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Simulation.Events;
+using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Authoring.State;
+using Masterplan.Simulator.Events;
 
-namespace Masterplan.Host.Simulation;
+namespace Masterplan.Simulator;
 
 /// <summary>
 /// Follows the cluster's runs, so that events can strike at their steps, and so that the clock skips no work.
@@ -90,7 +90,7 @@ internal sealed class RunWatch(string cluster, TimeProvider clock)
 
         // The triggers of a spec may start any workflow.
         var isOwn = happened.InstanceId == happened.RootInstanceId
-            && happened.DefinitionId != Clusters.LoadBalancers.ServiceWatch.DefinitionId;
+            && happened.DefinitionId != WorkflowIds.LoadBalancers;
         var isWatched = isOwn || Watched.Contains(happened.DefinitionId);
         var now = clock.GetUtcNow();
         if (happened.CorrelationId == cluster && isWatched && _seen.Add(happened.InstanceId))

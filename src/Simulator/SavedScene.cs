@@ -1,4 +1,4 @@
-namespace Masterplan.Host.Simulation;
+namespace Masterplan.Simulator;
 
 /// <summary>
 /// What a scene knows after its bootstrap, besides the files of its world and its host.

@@ -1,12 +1,12 @@
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Elsa.Definitions.Files;
-using Masterplan.Host.Simulation.Actors;
-using Masterplan.Host.Simulation.Aiming;
-using Masterplan.Host.Simulation.Checks;
 using Masterplan.Rehearsal;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Server.Elsa.Definitions.Files;
+using Masterplan.Simulator.Actors;
+using Masterplan.Simulator.Aiming;
+using Masterplan.Simulator.Checks;
 
-namespace Masterplan.Host.Simulation;
+namespace Masterplan.Simulator;
 
 /// <summary>
 /// Everything that takes part in one history: the clock, the world, the host and the people.
@@ -78,6 +78,10 @@ internal sealed class Scene : IAsyncDisposable
     public Portal Portal { get; }
 
     public Injuries Injuries { get; }
+
+    public Excuses Excuses { get; } = new();
+
+    public WallCalendar Calendar => new(Plan.Spec.Maintenance);
 
     /// <summary>The spec that Masterplan has accepted last, with the cluster's version.</summary>
     public ClusterPlan Plan { get; set; }

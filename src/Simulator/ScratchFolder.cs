@@ -1,4 +1,4 @@
-namespace Masterplan.Host.Simulation;
+namespace Masterplan.Simulator;
 
 /// <summary>The temporary folder of one history.</summary>
 internal sealed class ScratchFolder : IDisposable

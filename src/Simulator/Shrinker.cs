@@ -1,4 +1,4 @@
-namespace Masterplan.Host.Simulation;
+namespace Masterplan.Simulator;
 
 /// <summary>Drops events from a history for as long as the same promise still breaks.</summary>
 internal static class Shrinker

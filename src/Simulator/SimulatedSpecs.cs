@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Simulation.Actors;
+using Masterplan.Simulator.Actors;
 
-namespace Masterplan.Host.Simulation;
+namespace Masterplan.Simulator;
 
 /// <summary>The spec of a history: one that the seed chooses, or the user's own.</summary>
 internal static partial class SimulatedSpecs

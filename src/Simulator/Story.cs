@@ -1,4 +1,4 @@
-namespace Masterplan.Host.Simulation;
+namespace Masterplan.Simulator;
 
 /// <summary>What has happened in a history, in words.</summary>
 internal sealed class Story(Scene scene)

@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Elsa.Definitions.Files;
+using Masterplan.Server.Elsa.Definitions.Files;
 
-namespace Masterplan.Host.Simulation;
+namespace Masterplan.Simulator;
 
 /// <summary>
 /// The definitions in the folder of <c>--workflows</c>. Each replaces the shipped one with its id, or is added.

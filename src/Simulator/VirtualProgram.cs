@@ -1,8 +1,8 @@
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Runtime.Authoring;
 
-namespace Masterplan.Host.Simulation;
+namespace Masterplan.Simulator;
 
 /// <summary>
 /// Runs parts of this program in virtual processes, each with its own variables, output and ids.

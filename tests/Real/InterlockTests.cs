@@ -11,6 +11,7 @@ namespace Masterplan.Real;
 [Trait("Length", "long")]
 public sealed class InterlockTests(RealCluster cluster) : RealTests(cluster)
 {
+    private const string Nft = "crictl exec $(crictl ps --quiet --name kube-proxy) nft";
     private const string First = $"{Name}-master-1";
     private const string Second = $"{Name}-master-3";
 
@@ -53,11 +54,34 @@ public sealed class InterlockTests(RealCluster cluster) : RealTests(cluster)
         await Cluster.ShouldHaveServedAsync();
     }
 
+    /// <summary>The revert restarts the kubelet and kube-proxy of the first master a second time in the same step.</summary>
+    [RealFact]
+    public async Task Revert_of_kubelet_and_kube_proxy_settings_leaves_no_empty_chain()
+    {
+        await Cluster.BuildOnceAsync();
+        var good = await SpecWithAsync([]);
+        var bad = await SpecWithAsync(new() { ["enable-admission-plugins"] = "NoSuchPlugin" });
+        var spec = JsonNode.Parse(File.ReadAllText(bad))!;
+        spec["masters"]!["kubelet"] = new JsonObject { ["maxPods"] = 50 };
+        spec["kubernetes"]!["kubeProxy"]!["flags"] = new JsonObject { ["v"] = "2" };
+        File.WriteAllText(bad, $"{spec}");
+
+        using var run = Lab.Start("bootstrap", Name, "--spec", bad);
+        var suspended = await run.EndAsync();
+
+        suspended.ShouldExitWith(3).Lines.ShouldContain(line => line.Says("has its old settings back"));
+        var rules = await Lab.Cloud.Node(First).RunAsync("sh", "-c", $"{Nft} list table ip kube-proxy");
+        rules.ShouldContain("chain endpoint-");
+        rules.ShouldNotMatch(@"chain endpoint-\S+ \{\s*\}");
+        await Lab.RunAsync("runs", "cancel", suspended.Run);
+        await Lab.RunAsync("bootstrap", Name, "--spec", good);
+        await Cluster.ShouldHaveServedAsync();
+    }
+
     /// <summary>A changed manifest makes the bootstrap restart kube-proxy. Neither a probe nor the witness uses this chain.</summary>
     [RealFact]
     public async Task Empty_chain_is_cleared_after_a_restart_of_kube_proxy()
     {
-        const string Nft = "crictl exec $(crictl ps --quiet --name kube-proxy) nft";
         await Cluster.BuildOnceAsync();
         var node = Lab.Cloud.Node(First);
         var find = $"{Nft} list chains ip | grep -o 'endpoint-[^ ]*/kube-dns/tcp/dns[^ ]*' | tail -n 1";

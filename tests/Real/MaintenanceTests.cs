@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Tests;
 using Masterplan.Lab.Linux;
 using Masterplan.Lab.Tests;
 using Masterplan.Real.Harness;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Real;
 

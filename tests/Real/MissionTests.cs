@@ -1,5 +1,3 @@
-using Masterplan.Lab.Linux;
-using Masterplan.Lab.Tests;
 using Masterplan.Real.Harness;
 
 namespace Masterplan.Real;
@@ -7,10 +5,6 @@ namespace Masterplan.Real;
 /// <summary>The main job, which continuous integration runs. None of its operations may lose a request or a write.</summary>
 public sealed class MissionTests(RealCluster cluster) : RealTests(cluster)
 {
-    private const string Master = $"{Name}-master-2";
-    private const string EtcdPeerPort = "12380";
-    private const string Holder = "port-holder.service";
-
     [RealFact]
     public async Task Cluster_is_built_grown_and_upgraded_without_a_lost_request()
     {
@@ -24,7 +18,7 @@ public sealed class MissionTests(RealCluster cluster) : RealTests(cluster)
         await Cluster.ShouldHaveNodesAsync(workers: 2, Lab.OldVersion);
         await Cluster.ShouldHaveServedAsync();
 
-        await UpgradeWithBusyPortAndCrashAsync();
+        await TroubledUpgrade.RunAsync(Lab, "DrainAndUpgrade", "upgrade", Name, "--to", Lab.NewVersion);
         await Cluster.ShouldHaveNodesAsync(workers: 2, Lab.NewVersion);
         await Cluster.ShouldHaveServedAsync();
     }
@@ -46,39 +40,6 @@ public sealed class MissionTests(RealCluster cluster) : RealTests(cluster)
         var summary = await server.RunAsync("worker-add", new { cluster = Name, workers = 2 });
 
         summary.GetProperty("status").GetString().ShouldBe("succeeded", $"{summary}");
-    }
-
-    private async Task UpgradeWithBusyPortAndCrashAsync()
-    {
-        var master = Lab.Cloud.Node(Master);
-        await TakeEtcdPortAtNextRestartAsync(master);
-
-        string[] upgrade = ["upgrade", Name, "--to", Lab.NewVersion];
-        string run;
-        using (var first = Lab.Start(upgrade))
-        {
-            var retry = await first.UntilAsync(line => line.Says($"{EtcdPeerPort} of node '{Master}'") && line.Says("socat"));
-            var status = await Lab.PrintAsync("status", Name);
-            Lab.Timeline.Note(status);
-            status.Split('\n').ShouldContain(line => line.Contains(EtcdPeerPort) && line.Contains("socat"), status);
-
-            await master.RunAsync("systemctl", "stop", Holder);
-            await first.UntilAsync(line => line.Is("Started", "DrainAndUpgrade", $"{Name}-worker-1"));
-            Lab.Timeline.Note("kill -9");
-            await first.KillAsync();
-            run = retry.GetProperty("run").GetString()!;
-        }
-
-        (await Lab.RunAsync(upgrade)).Run.ShouldBe(run);
-    }
-
-    /// <summary>A comment in etcd's manifest restarts nothing, but the upgrade then replaces that pod.</summary>
-    private static async Task TakeEtcdPortAtNextRestartAsync(LinuxNode master)
-    {
-        const string Manifest = "/etc/kubernetes/manifests/kubernetes-etcd.yaml";
-        var listen = $"socat TCP-LISTEN:{EtcdPeerPort},bind={master.Machine.Address},reuseaddr,fork,retry=100000,interval=0.02 /dev/null";
-        await master.RunAsync("sh", "-c", $"echo '# edited' >>{Manifest}");
-        await master.RunAsync("systemd-run", "--quiet", "--collect", $"--unit={Holder}", "sh", "-c", $"exec {listen} 2>/dev/null");
     }
 
     /// <summary>Masterplan's files with their inodes and times, the starts of its units, and the containers of kube-system.</summary>

@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Masterplan.Activities.Tests;
 using Masterplan.Lab.Linux;
 using Masterplan.Real.Harness;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Real;
 
@@ -10,7 +10,7 @@ namespace Masterplan.Real;
 public sealed class PipelineTests(RealCluster cluster) : RealTests(cluster)
 {
     /// <summary>Another name of the image that the page has.</summary>
-    private const string GoodImage = "haproxy:3.2.26-alpine";
+    private const string GoodImage = "haproxy:3.2.27-alpine";
 
     private const string BadImage = "haproxy:0.0.0-missing";
     private const int HttpError = 22;

@@ -2,12 +2,12 @@ using System.Diagnostics;
 using System.Formats.Tar;
 using System.Globalization;
 using System.IO.Compression;
-using Masterplan.Activities.Tests;
+using Masterplan.Tests.Support;
 using Npgsql;
 
 namespace Masterplan.Releases;
 
-/// <summary>What a released program stored, as tests/Releases/record wrote it down.</summary>
+/// <summary>What a released program stored, as tests/Released/record wrote it down.</summary>
 public sealed class DataSet
 {
     public const string Passphrase = "the passphrase of a data set";
@@ -18,7 +18,7 @@ public sealed class DataSet
 
     private DataSet(string folder) => _folder = folder;
 
-    public static IEnumerable<string> Names => Directory.GetFiles(Repository.PathOf("tests/Releases"), "*.tar.gz")
+    public static IEnumerable<string> Names => Directory.GetFiles(Repository.PathOf("tests/Released/Data"), "*.tar.gz")
         .Select(file => Path.GetFileName(file)[..^".tar.gz".Length]).Order(StringComparer.Ordinal);
 
     public string Data => PathOf("data");
@@ -35,7 +35,7 @@ public sealed class DataSet
 
     public static DataSet Unpack(string name, string folder)
     {
-        using var file = File.OpenRead(Repository.PathOf($"tests/Releases/{name}.tar.gz"));
+        using var file = File.OpenRead(Repository.PathOf($"tests/Released/Data/{name}.tar.gz"));
         using var archive = new GZipStream(file, CompressionMode.Decompress);
         TarFile.ExtractToDirectory(archive, Directory.CreateDirectory(folder).FullName, overwriteFiles: false);
         return new(folder);

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Plans;
-using Masterplan.Host.Simulation.Checks;
+using Masterplan.Operations.Plans;
+using Masterplan.Simulator.Checks;
 
 namespace Masterplan.Scenarios;
 

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 
-namespace Masterplan.Rehearsals.Harness;
+namespace Masterplan.Tests.Support;
 
 /// <summary>The forms in which a secret could lie somewhere, as bytes to look for.</summary>
 public static class Needles

@@ -1,6 +1,6 @@
 using CsCheck;
 
-namespace Masterplan.Runtime.Tests;
+namespace Masterplan.Tests.Support;
 
 internal static class Property
 {

@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Tests;
+namespace Masterplan.Tests.Support;
 
 /// <summary>The checkout that the tests were built in.</summary>
 internal static class Repository

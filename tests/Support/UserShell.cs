@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 
-namespace Masterplan.Rehearsals.Harness;
+namespace Masterplan.Tests.Support;
 
 /// <summary>The shell of a user who is not root, in a home folder with spaces. It inherits only the location of .NET.</summary>
 public sealed class UserShell : IDisposable

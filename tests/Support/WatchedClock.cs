@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Threading.Channels;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Masterplan.Activities.Tests;
+namespace Masterplan.Tests.Support;
 
 /// <summary>A clock of the test's own that tells which times timers were set to, so that it is never moved while one is being set.</summary>
 internal sealed class WatchedClock(DateTimeOffset start) : FakeTimeProvider(start)

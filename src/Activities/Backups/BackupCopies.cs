@@ -27,7 +27,7 @@ public sealed class BackupCopies(
         Bucket bucket, string cluster, int keep, CancellationToken cancellationToken)
     {
         var copied = await AddAsync(Encrypted(bucket), cluster, cancellationToken);
-        await TryPruneAsync(Encrypted(bucket), cluster, new() { Keep = keep }, cancellationToken);
+        await TryPruneAsync(Encrypted(bucket), cluster, new() { Keep = keep }, inUse: [], cancellationToken);
         return copied;
     }
 
@@ -54,14 +54,14 @@ public sealed class BackupCopies(
 
     /// <summary>False if the bucket refuses deletions.</summary>
     internal async Task<bool> TryPruneAsync(
-        EncryptedBucket bucket, string cluster, BackupSpec spec, CancellationToken token)
+        EncryptedBucket bucket, string cluster, BackupSpec spec, IReadOnlyCollection<string> inUse, CancellationToken token)
     {
         var place = $"{bucket} {cluster}";
         if (clock.GetUtcNow() - _refusedAt.GetValueOrDefault(place) < PauseAfterRefusal)
             return false;
 
         var survey = await SurveyAsync(bucket, cluster, token);
-        var retention = await backups.RetentionAsync(cluster, spec, token);
+        var retention = await backups.RetentionAsync(cluster, spec, inUse, token);
 
         // A backup displaces no copy until it has one itself.
         var copied = new List<EtcdBackup>();

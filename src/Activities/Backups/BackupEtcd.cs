@@ -1,8 +1,8 @@
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
@@ -116,8 +116,8 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed, IMayFail
         await backups.CompleteAsync(scope.Cluster, id, snapshots, scope.CancellationToken);
         if (!isBeforeRestore && await BackupLosses.MayPruneAsync(scope))
         {
-            var expired =
-                await backups.PruneAsync(scope.Cluster, scope.Plan.Spec.Backup, scope.CancellationToken);
+            var inUse = await BackupUses.ListAsync(scope);
+            var expired = await backups.PruneAsync(scope.Cluster, scope.Plan.Spec.Backup, inUse, scope.CancellationToken);
             scope.Context.JournalData["Deleted"] = string.Join(", ", expired);
         }
 

@@ -64,7 +64,8 @@ internal sealed record BackupGaps
             return [];
 
         RequireCloud(scope);
-        var usable = (await BackupSnapshot.ListAsync(scope)).Where(snapshot => snapshot.IsReady);
+        var all = await CloudLists.SnapshotsAsync(scope, recorded);
+        var usable = BackupSnapshot.Among(scope.Plan, all).Where(snapshot => snapshot.IsReady);
         return [.. recorded.Except(usable.Select(snapshot => snapshot.InCloud.Id))];
     }
 

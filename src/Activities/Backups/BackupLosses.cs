@@ -1,7 +1,6 @@
-using Masterplan.Activities.Claims;
-using Masterplan.Activities.Drains;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 
@@ -23,7 +22,7 @@ internal static class BackupLosses
         {
             var hasVolumes = retention.Local.Any(backup => backup.Id == id && backup.Volumes is [_, ..]);
             var volumes = hasVolumes ? ", with the snapshots of its volumes" : "";
-            scope.Preview!.Losses.Enqueue($"Backup {id} is deleted{volumes}.");
+            scope.Preview!.Losses.Enqueue(new(LossKind.ExpiredBackup, id, $"Backup {id} is deleted{volumes}."));
         }
     }
 
@@ -32,27 +31,30 @@ internal static class BackupLosses
         var retention = await RetentionAsync(scope);
         var bucket = retention.Spec.Bucket;
         foreach (var id in await ExpiredCopiesAsync(scope, retention.WithNextBackup()))
-            scope.Preview!.Losses.Enqueue($"The copy of backup {id} is deleted from bucket '{bucket}'.");
+        {
+            var text = $"The copy of backup {id} is deleted from bucket '{bucket}'.";
+            scope.Preview!.Losses.Enqueue(new(LossKind.ExpiredBackup, $"{bucket}/{id}", text));
+        }
     }
 
     /// <summary>The schedule asks nobody, so the spec that shortens the history has the loss.</summary>
-    public static async Task ListOfSpecAsync(ClusterScope scope)
+    public static async Task ConfirmSpecAsync(ClusterScope planned, BackupSpec? stored)
     {
-        var (preview, spec) = (scope.Preview!, scope.Plan.Spec.Backup);
-        if (preview.Stored?.Backup is not { } stored || !KeepsFewer(spec, stored))
+        var spec = planned.Plan.Spec.Backup;
+        if (stored is null || !KeepsFewer(spec, stored))
             return;
 
-        var planned = (await RetentionAsync(scope)).WithNextBackup();
-        var expired = planned.Surplus().Union(await ExpiredCopiesAsync(scope, planned)).ToList();
-        var anyway = (planned with { Spec = stored }).Surplus(expired);
-        foreach (var id in expired.Except(anyway))
-        {
-            var loss = $"Backup {id} is deleted by the next backup, because the spec keeps fewer.";
-            preview.Losses.Enqueue(loss);
+        var retention = (await RetentionAsync(planned)).WithNextBackup();
+        var expired = retention.Surplus().Union(await ExpiredCopiesAsync(planned, retention)).ToList();
+        var anyway = (retention with { Spec = stored }).Surplus(expired);
 
-            // A saved plan must outlast the next scheduled backup.
-            preview.Part<LossIdentities>().Note(loss, "The spec keeps fewer backups.");
-        }
+        // The answer covers the new numbers, because it must outlast the next scheduled backup.
+        var numbers = $"{planned.Cluster}/{spec.Keep}/{spec.KeepHourly}/{spec.KeepDaily}/{spec.KeepWeekly}";
+        var losses =
+            from id in expired.Except(anyway)
+            let text = $"Backup {id} is deleted by the next backup, because the spec keeps fewer."
+            select new Loss(LossKind.BackupHistory, numbers, text) { Released = "The spec keeps fewer backups." };
+        await new DataLoss($"Keep fewer backups of cluster '{planned.Cluster}'", [.. losses]).ConfirmAsync(planned);
     }
 
     private static bool KeepsFewer(BackupSpec spec, BackupSpec stored) =>
@@ -61,9 +63,9 @@ internal static class BackupLosses
         || spec.KeepDaily < stored.KeepDaily
         || spec.KeepWeekly < stored.KeepWeekly;
 
-    private static Task<BackupRetention> RetentionAsync(ClusterScope scope) =>
-        scope.Service<EtcdBackups>().RetentionAsync(
-            scope.Cluster, scope.Plan.Spec.Backup, scope.CancellationToken);
+    private static async Task<BackupRetention> RetentionAsync(ClusterScope scope) =>
+        await scope.Service<EtcdBackups>().RetentionAsync(
+            scope.Cluster, scope.Plan.Spec.Backup, await BackupUses.ListAsync(scope), scope.CancellationToken);
 
     private static async Task<List<string>> ExpiredCopiesAsync(ClusterScope scope, BackupRetention retention)
     {

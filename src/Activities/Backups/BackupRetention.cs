@@ -13,6 +13,9 @@ internal sealed record BackupRetention(BackupSpec Spec, DateTimeOffset Now, IRea
     /// <summary>Backups with a lower id stay until the teardown, and do not count.</summary>
     public string KeptBefore { get; init; } = "";
 
+    /// <summary>The backups that unfinished runs or triggers need.</summary>
+    public IReadOnlyCollection<string> InUse { get; init; } = [];
+
     public BackupRetention WithNextBackup()
     {
         var next = new EtcdBackup("", BackupIds.Of(Now, "next"), "", Now, "", IsBeforeRestore: false, []);
@@ -38,7 +41,7 @@ internal sealed record BackupRetention(BackupSpec Spec, DateTimeOffset Now, IRea
         ];
 
         var lastChecked = Local.Where(IsChecked).MaxBy(backup => backup.TakenAt)?.Id;
-        return [.. all.Except(kept).Select(one => one.Id).Where(id => id != Proven && id != lastChecked)];
+        return [.. all.Except(kept).Select(one => one.Id).Except(InUse).Where(id => id != Proven && id != lastChecked)];
     }
 
     /// <summary>

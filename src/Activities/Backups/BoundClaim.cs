@@ -15,6 +15,8 @@ internal sealed record BoundClaim(string Namespace, string Name, JsonObject Volu
 
     public bool IsCovered => Entry is not null && CloudId is not null;
 
+    public static List<Guid> CloudIdsOf(IEnumerable<JsonObject> volumes) => [.. volumes.Select(CloudIdOf).OfType<Guid>()];
+
     public static Guid? CloudIdOf(JsonObject? volume)
     {
         var isOfExoscale = volume.String("spec.csi.driver") == AddOnManifests.VolumeDriver;

@@ -23,26 +23,44 @@ public sealed class ChooseBackup : ClusterActivity, IPreviewed
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        var backups = scope.Context.GetRequiredService<EtcdBackups>();
-        var id = scope.Context.Get(Backup) ?? "";
-        var backup = await backups.FindAsync(scope.Cluster, id, scope.CancellationToken);
+        var backup = await FindOnceAsync(scope);
+        BackupUses.Reserve(scope, backup.Id);
 
         // Only a restore needs a revision. It has no lock yet, so backups and repairs continue while it asks.
-        var source = id == EtcdBackups.Latest ? $"its newest backup, now {backup.Id}" : $"backup {id}";
         if (Revision is not null)
-            await DataLoss.OfEtcd(scope, source).ConfirmAsync(scope);
+            await EtcdLosses.ConfirmRestoreAsync(scope, backup);
 
-        scope.Context.Set(Chosen, backup.Id);
-
-        // No cluster makes 10,000 writes a second for years, and each restore begins higher than the one before.
-        var revision = scope.Clock.GetUtcNow().ToUnixTimeSeconds() * 10_000;
-        scope.Context.Set(Revision, revision.ToString(CultureInfo.InvariantCulture));
-
+        SetOutputs(scope, backup.Id);
         scope.Context.JournalData["Backup"] = backup.Id;
         return Progress.Done;
     }
 
+    private void SetOutputs(ClusterScope scope, string backup)
+    {
+        scope.Context.Set(Chosen, backup);
+
+        // No cluster makes 10,000 writes a second for years, and each restore begins higher than the one before.
+        var revision = scope.Clock.GetUtcNow().ToUnixTimeSeconds() * 10_000;
+        scope.Context.Set(Revision, revision.ToString(CultureInfo.InvariantCulture));
+    }
+
+    /// <summary>Later attempts keep the backup that 'latest' has meant in the first one, because the question has named it.</summary>
+    private async Task<EtcdBackup> FindOnceAsync(ClusterScope scope)
+    {
+        var named = scope.Context.Get(Backup) ?? "";
+        var property = $"Backup {named}";
+        var id = scope.Context.GetProperty<string>(property) ?? named;
+        var backup = await scope.Service<EtcdBackups>().FindAsync(scope.Cluster, id, scope.CancellationToken);
+        scope.Context.SetProperty(property, backup.Id);
+        return backup;
+    }
+
     /// <summary>The backup that a recovery takes from its survivors does not exist yet.</summary>
-    Task IPreviewed.PreviewAsync(ClusterScope scope) =>
-        scope.Preview!.Effects.Contains(SurvivingData.Effect) ? Task.CompletedTask : AttemptAsync(scope);
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        if (scope.Preview!.Effects.Contains(SurvivingData.Effect))
+            SetOutputs(scope, EtcdBackups.Latest);
+        else
+            await AttemptAsync(scope);
+    }
 }

@@ -70,7 +70,7 @@ internal static class ClaimedVolumes
         if (claims.Count == 0)
             return [];
 
-        var listed = await scope.Cloud.BlockStorage.ListAsync(scope.CancellationToken);
+        var listed = await CloudLists.VolumesAsync(scope, claims.Values);
         var staying = listed
             .Where(volume => volume.State is not (VolumeState.Deleting or VolumeState.Deleted))
             .Select(volume => volume.Id)

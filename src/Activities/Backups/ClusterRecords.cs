@@ -11,7 +11,8 @@ internal sealed record ClusterRecords(
     IReadOnlyDictionary<string, byte[]> Secrets)
 {
     /// <summary>Only those of <see cref="OpenWork"/>.</summary>
-    public IReadOnlyList<ClaimRow> Claims { get; init; } = [];
+    /// <summary>The reservations, under the name that the copies in buckets have.</summary>
+    public IReadOnlyList<ReservationRow> Claims { get; init; } = [];
 
     /// <summary>The generation, due changes of machines, patches and the like.</summary>
     public IReadOnlyList<DocumentRow> Documents { get; init; } = [];
@@ -29,10 +30,10 @@ internal sealed record ClusterRecords(
         var ledger = await queries.Resources(database, cluster).ToListAsync(cancellationToken);
         var nodes = await queries.Nodes(database, cluster).ToListAsync(cancellationToken);
         var pins = await queries.Pins(database, cluster).ToListAsync(cancellationToken);
-        var claims = await OpenWork.ClaimsAsync(database, cluster, cancellationToken);
+        var reservations = await OpenWork.ReservationsAsync(database, cluster, cancellationToken);
 
         var contents = SecretsOf(secrets, cluster).ToDictionary(name => name, name => secrets.Read(name) ?? []);
-        return new(row, ledger, nodes, pins, contents) { Claims = claims, Documents = documents };
+        return new(row, ledger, nodes, pins, contents) { Claims = reservations, Documents = documents };
     }
 
     /// <summary>Writes the secrets. The caller saves the rows.</summary>
@@ -45,8 +46,8 @@ internal sealed record ClusterRecords(
         database.Ledger.AddRange(Ledger);
         database.Nodes.AddRange(Nodes);
         database.ArtifactPins.AddRange(ArtifactPins);
-        // The claims of hooks name no cluster, so this host may still have some of them.
-        var turns = database.Claims.Where(row => row.Kind == ClaimKinds.Hooks).Select(row => row.Subject).ToList();
+        // The reservations of hooks name no cluster, so this host may still have some of them.
+        var turns = database.Claims.Where(row => row.Kind == ReservationKinds.Hooks).Select(row => row.Subject).ToList();
         database.Claims.AddRange(Claims.Where(row => !turns.Contains(row.Subject)));
         database.Documents.AddRange(Documents);
     }

@@ -81,7 +81,7 @@ public sealed class CopyBackups : ClusterActivity, IPreviewed
             return;
 
         var prunes = await BackupLosses.MayPruneAsync(scope);
-        if (prunes && !await copies.TryPruneAsync(bucket, scope.Cluster, scope.Plan.Spec.Backup, token))
+        if (prunes && !await copies.TryPruneAsync(bucket, scope.Cluster, scope.Plan.Spec.Backup, await BackupUses.ListAsync(scope), token))
             scope.Context.JournalData["Expired copies"] = "They stay, because the bucket refuses deletions.";
 
         foreach (var skipped in bucket.Skipped)

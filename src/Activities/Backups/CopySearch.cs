@@ -17,8 +17,11 @@ internal sealed class CopySearch(
     {
         var isLatest = id == EtcdBackups.Latest;
         var ids = await IdsAsync();
+        if (!isLatest && BackupIds.TimeOf(id) is null)
+            throw await AbsentAsync(ids);
+
         SecretException? damage = null;
-        foreach (var one in ids.Where(one => isLatest || id == one))
+        foreach (var one in isLatest ? ids : [id])
         {
             try
             {
@@ -45,8 +48,10 @@ internal sealed class CopySearch(
 
     private async Task<List<string>> IdsAsync()
     {
-        var children =
-            await bucket.Plain.ChildrenAsync(EtcdBackups.FolderOf(cluster, ""), withDeleted: true, token);
+        // Nothing else names the newest copy, so a second list guards against a short one.
+        var folder = EtcdBackups.FolderOf(cluster, "");
+        var live = await bucket.Plain.ChildrenAsync(folder, withDeleted: false, token);
+        var children = live.Union(await bucket.Plain.ChildrenAsync(folder, withDeleted: true, token));
         return [.. BackupCopies.NewestFirst(children.Where(child => BackupIds.TimeOf(child) is not null), now)];
     }
 

@@ -168,12 +168,13 @@ public sealed class EtcdBackups(IDbContextFactory<ClusterDatabase> databases, IS
     }
 
     public Task PruneAsync(string cluster, int keep, CancellationToken cancellationToken = default) =>
-        PruneAsync(cluster, new BackupSpec { Keep = keep }, cancellationToken);
+        PruneAsync(cluster, new BackupSpec { Keep = keep }, inUse: [], cancellationToken);
 
     /// <summary>Returns the ids of the deleted backups.</summary>
-    internal async Task<List<string>> PruneAsync(string cluster, BackupSpec spec, CancellationToken token)
+    internal async Task<List<string>> PruneAsync(
+        string cluster, BackupSpec spec, IReadOnlyCollection<string> inUse, CancellationToken token)
     {
-        var surplus = (await RetentionAsync(cluster, spec, token)).Surplus();
+        var surplus = (await RetentionAsync(cluster, spec, inUse, token)).Surplus();
         await using var database = await databases.CreateDbContextAsync(token);
         var rows = await database.Backups
             .Where(row => row.Cluster == cluster && surplus.Contains(row.Id))
@@ -183,11 +184,12 @@ public sealed class EtcdBackups(IDbContextFactory<ClusterDatabase> databases, IS
     }
 
     internal async Task<BackupRetention> RetentionAsync(
-        string cluster, BackupSpec spec, CancellationToken token) =>
+        string cluster, BackupSpec spec, IReadOnlyCollection<string> inUse, CancellationToken token) =>
         new(spec, clock.GetUtcNow(), await ListAsync(cluster, token))
         {
             Proven = await ProvenAsync(cluster, token),
             KeptBefore = MarkOf(cluster),
+            InUse = inUse,
         };
 
     /// <summary>The backup in the report of the last drill that has passed.</summary>
@@ -267,6 +269,12 @@ public sealed record EtcdBackup(
     internal bool IsInterim => BackupIds.IsInterim(Id);
 
     internal bool HasUncheckedKeys => Snapshots.Any(snapshot => snapshot.HasUncheckedKeys);
+
+    /// <summary>The snapshot that this backup has recorded for a volume of the cloud, if any.</summary>
+    internal IEnumerable<Guid> SnapshotsOf(Guid volume) =>
+        from saved in Volumes ?? []
+        where saved.Snapshot is not null && Of(EtcdCluster.Kubernetes).Claims?.GetValueOrDefault(saved.Claim) == volume
+        select saved.Snapshot!.Value;
 
     public EtcdSnapshot Of(EtcdCluster etcd) => Snapshots.Single(snapshot => snapshot.Etcd == etcd.Id);
 }

@@ -11,30 +11,30 @@ namespace Masterplan.Activities.Backups;
 /// </summary>
 internal static class OpenWork
 {
-    /// <summary>The other claims only keep runs apart.</summary>
+    /// <summary>The other reservations only keep runs apart.</summary>
     private static readonly List<string> Lasting =
     [
-        ClaimKinds.Upgrade, ClaimKinds.Spares, ClaimKinds.Replicas, ClaimKinds.Apply, ClaimKinds.LostRun,
+        ReservationKinds.Upgrade, ReservationKinds.Spares, ReservationKinds.Replicas, ReservationKinds.Apply, ReservationKinds.LostRun,
     ];
 
-    public static async Task<List<ClaimRow>> ClaimsAsync(
+    public static async Task<List<ReservationRow>> ReservationsAsync(
         ClusterDatabase database, string cluster, CancellationToken token)
     {
         var rows = await database.Claims.AsNoTracking()
-            .Where(row => row.Kind == ClaimKinds.Hooks
+            .Where(row => row.Kind == ReservationKinds.Hooks
                 || (row.Cluster == cluster && Lasting.Contains(row.Kind)))
             .OrderBy(row => row.Kind)
             .ThenBy(row => row.Subject)
             .ToListAsync(token);
         return
         [
-            .. rows.Where(row => row.Kind != ClaimKinds.Hooks),
+            .. rows.Where(row => row.Kind != ReservationKinds.Hooks),
             .. from row in rows
-               where row.Kind == ClaimKinds.Hooks
-               let claim = JsonSerializer.Deserialize<HookClaim>(row.Json)!
-               where claim.Cluster == cluster
-               let json = JsonSerializer.Serialize(AsOwed(claim))
-               select new ClaimRow { Cluster = row.Cluster, Kind = row.Kind, Subject = row.Subject, Json = json },
+               where row.Kind == ReservationKinds.Hooks
+               let reservation = JsonSerializer.Deserialize<OwedHook>(row.Json)!
+               where reservation.Cluster == cluster
+               let json = JsonSerializer.Serialize(AsOwed(reservation))
+               select new ReservationRow { Cluster = row.Cluster, Kind = row.Kind, Subject = row.Subject, Json = json },
         ];
     }
 
@@ -45,23 +45,23 @@ internal static class OpenWork
             return "";
 
         await using var database = await scope.Databases.CreateDbContextAsync(scope.CancellationToken);
-        var claims = await ClaimsAsync(database, scope.Cluster, scope.CancellationToken);
+        var reservations = await ReservationsAsync(database, scope.Cluster, scope.CancellationToken);
         var nodes =
             from row in await scope.NodesAsync()
             where row.RebootRun is not null || scope.Plan.FindNode(row.Name) is { Role: NodeRole.Master }
             orderby row.Name
             select $"{row.Name} {row.HostKey} {row.ConfiguredAt:O} {row.EtcdJoins} {row.Version} {row.RebootRun}";
-        return string.Join('\n', claims.Select(row => row.Json).Concat(nodes));
+        return string.Join('\n', reservations.Select(row => row.Json).Concat(nodes));
     }
 
     /// <summary>Another host cannot know which first hooks have begun, so it runs all second ones.</summary>
-    private static HookClaim AsOwed(HookClaim claim)
+    private static OwedHook AsOwed(OwedHook reservation)
     {
-        var called = claim.Failed.Append(claim.Call).OfType<HookCall>().Select(call => call.Hook);
-        var owed = claim.Ahead.Reverse().Concat(called).Concat(claim.Owed);
-        return new(claim.Turn, claim.Cluster, claim.Node, claim.Reason)
+        var called = reservation.Failed.Append(reservation.Call).OfType<HookCall>().Select(call => call.Hook);
+        var owed = reservation.Ahead.Reverse().Concat(called).Concat(reservation.Owed);
+        return new(reservation.Turn, reservation.Cluster, reservation.Node, reservation.Reason)
         {
-            Run = claim.Run,
+            Run = reservation.Run,
             Owed = [.. owed.Where(hook => hook.Has(HookPhase.After)).DistinctBy(hook => hook.Name)],
         };
     }

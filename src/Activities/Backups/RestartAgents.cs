@@ -1,3 +1,4 @@
+using Masterplan.Activities.Driver;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
@@ -11,6 +12,8 @@ namespace Masterplan.Activities.Nodes;
     DisplayName = "Restart node agents")]
 public sealed class RestartAgents : ClusterActivity, IPreviewed
 {
+    private static readonly TimeSpan CloudPatience = TimeSpan.FromSeconds(10);
+
     [Input(DisplayName = "Node", Description = "Retired: limits the step to one node.", IsBrowsable = false)]
     public Input<string> Node { get; set; } = default!;
 
@@ -55,10 +58,13 @@ public sealed class RestartAgents : ClusterActivity, IPreviewed
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
-    /// <summary>The address of a deleted worker may belong to another machine by now.</summary>
+    /// <summary>The address of a deleted worker may belong to another machine by now. Without the cloud, its host key shows that.</summary>
     private static async Task<IEnumerable<PlannedNode>> ExistingAsync(ClusterScope scope)
     {
-        var listed = await scope.Cloud.Instances.ListAsync(cancellationToken: scope.CancellationToken);
+        var seen = await Observed.ReadAsync(scope, "The instances", CloudPatience, CloudLists.InstancesAsync);
+        if (seen.Value is not { } listed)
+            return scope.Plan.AllNodes;
+
         var ids = listed.Where(instance => !instance.IsLeaving).Select(instance => $"{instance.Id}");
         var held = await scope.HeldAsync();
         var names = held.IntersectBy(ids, entry => entry.ResourceId).Select(entry => entry.Name);

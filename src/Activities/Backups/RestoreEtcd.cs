@@ -1,8 +1,8 @@
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 
@@ -12,6 +12,7 @@ namespace Masterplan.Activities.Etcd.Backups;
     "Ends the control planes and etcd members of all masters at once, and replaces etcd's data with the staged data. "
     + "The old data is kept until the next restore.",
     DisplayName = "Restore etcd")]
+[Needs(Need.StagedRestore)]
 public sealed class RestoreEtcd : ClusterActivity, IPreviewed, IMayBeExempt
 {
     private const string Outage =
@@ -27,11 +28,14 @@ public sealed class RestoreEtcd : ClusterActivity, IPreviewed, IMayBeExempt
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        await DataLoss.OfEtcd(scope, "the staged backup").ConfirmAsync(scope);
+        // A stopped control plane must not wait for an answer.
+        if (!SafePoint.IsLeft(scope.Context))
+            await ConfirmAsync(scope);
 
         var masters = scope.NamedOrAll(Node, scope.Plan.Masters);
-        if (HoldCancel(scope) is { } holding)
-            return holding;
+        var hold = HoldCancel(scope);
+        if (!hold.IsDone)
+            return hold;
 
         if (Node is null && SafePoint.IsAwaited(scope.Context) && await TryTurnBackAsync(scope))
             return Progress.NotYet("The restore is cancelled, and etcd keeps its data");
@@ -42,12 +46,15 @@ public sealed class RestoreEtcd : ClusterActivity, IPreviewed, IMayBeExempt
             return stopping;
 
         await scope.OnEachAsync(masters, node => SwapAsync(scope, node));
+        LastRestore.NoteRestored(scope.Service<ReservationBook>(), scope.Cluster, scope.Clock.GetUtcNow());
         ReviveEncryptionKeys(scope);
         return Progress.Done;
     }
 
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
+        if (scope.Preview!.Part<StagedBackup>().Backup is { } staged)
+            await EtcdLosses.ConfirmRestoreAsync(scope, staged);
         await scope.DescribeAsync(Outage);
 
         var masters = scope.NamedOrAll(Node, scope.Plan.Masters);
@@ -69,10 +76,23 @@ public sealed class RestoreEtcd : ClusterActivity, IPreviewed, IMayBeExempt
     }
 
     /// <summary>The hold ends when the run releases the disruption lock, after the control plane is healthy.</summary>
-    internal static Progress? HoldCancel(ClusterScope scope) => SafePoint.Leave(
+    internal static Progress HoldCancel(ClusterScope scope) => SafePoint.Leave(
         scope.Context,
         "A restore must not leave etcd's data half replaced, or the control plane stopped.",
         "The control plane is about to stop");
+
+    private static async Task ConfirmAsync(ClusterScope scope)
+    {
+        var id = await BackupUses.FindStagedAsync(scope);
+        if (id is null)
+        {
+            await DataLoss.OfEtcd(scope.Cluster, EtcdLosses.Since(scope.Cluster, "that the run has staged")).ConfirmAsync(scope);
+            return;
+        }
+
+        var backup = await scope.Service<EtcdBackups>().FindAsync(scope.Cluster, id, scope.CancellationToken);
+        await EtcdLosses.ConfirmRestoreAsync(scope, backup);
+    }
 
     private static void ReviveEncryptionKeys(ClusterScope scope)
     {
@@ -167,8 +187,9 @@ public sealed class RestoreEtcd : ClusterActivity, IPreviewed, IMayBeExempt
             await scope.ChangeAsync([stop], () => KillInfraEtcdAsync(node, scope.CancellationToken));
         }
 
-        if (await StaticPodChange.EndAsync(scope, node, ControlPlane) is { } stopping)
-            return stopping;
+        var pods = await StaticPodChange.EndAsync(scope, node, ControlPlane);
+        if (!pods.IsDone)
+            return pods;
 
         var result = await node.RunAsync(new("systemctl", "is-active", NodeUnits.InfraEtcd), scope.CancellationToken);
         var state = result.Output.Trim();

@@ -23,11 +23,12 @@ public sealed class ReturnVolumes : CloudActivity, IPreviewed
 
         var api = await scope.AnyApiServerAsync();
         var token = scope.CancellationToken;
+        var persistent = await api.ItemsAsync(BoundClaim.Volumes, token);
 
         // The cloud is read first, because a VolumeAttachment exists before its volume is attached.
-        var volumes = await scope.Cloud.BlockStorage.ListAsync(token);
+        var volumes = await CloudLists.VolumesAsync(scope, BoundClaim.CloudIdsOf(persistent));
         var attachments = await AttachmentsByVolumeNameAsync(api, token);
-        var namesById = await VolumeNamesByIdAsync(api, token);
+        var namesById = persistent.ToLookup(one => $"{BoundClaim.CloudIdOf(one)}", one => one.String("metadata.name"));
         var resources = await scope.Ledger.ListAsync(scope.Cluster, token);
         var nodes = resources.Where(entry => entry.Kind == ResourceKinds.Instance).ToList();
 
@@ -63,15 +64,6 @@ public sealed class ReturnVolumes : CloudActivity, IPreviewed
     {
         var attachments = await api.ItemsAsync(Attachments, cancellationToken);
         return attachments.ToLookup(one => $"{one["spec"]?["source"]?["persistentVolumeName"]}");
-    }
-
-    private static async Task<ILookup<string, string>> VolumeNamesByIdAsync(
-        KubernetesApi api, CancellationToken cancellationToken)
-    {
-        var volumes = await api.ItemsAsync("/api/v1/persistentvolumes", cancellationToken);
-        return volumes.ToLookup(
-            one => $"{one["spec"]?["csi"]?["volumeHandle"]}".Split('/')[^1],
-            one => $"{one["metadata"]!["name"]}");
     }
 
     /// <summary>Asks the node, because the Node object's list of volumes in use may still be that of the backup.</summary>

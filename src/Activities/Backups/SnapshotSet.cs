@@ -3,6 +3,7 @@ using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Exoscale;
 using Masterplan.Exoscale.Operations;
 
@@ -45,14 +46,14 @@ internal sealed class SnapshotSet(ClusterScope scope, KubernetesApi api, string 
     /// <summary>Returns whether snapshots or retained volumes are left.</summary>
     public async Task<bool> PruneAsync()
     {
-        var storage = scope.Cloud.BlockStorage;
         var volumes = await api.ItemsAsync(BoundClaim.Volumes, Token);
-        var all = await storage.ListSnapshotsAsync(Token);
         var backups = await scope.Service<EtcdBackups>().ListAsync(scope.Cluster, Token);
+        var covered = claims.Select(claim => claim.CloudId).ToHashSet();
+        var atStake = BoundClaim.CloudIdsOf(volumes.Where(VolumeRetention.IsMarked)).FindAll(id => !covered.Contains(id));
+        var all = await CloudLists.SnapshotsAsync(scope, await KnownSnapshotsAsync(atStake, backups));
 
         var full = backups.Where(one => !one.IsInterim).Select(one => one.Id);
-        var pruning = new SnapshotPruning([.. full], scope.Plan.Spec.Backup.Keep);
-        var covered = claims.Select(claim => claim.CloudId).ToHashSet();
+        var pruning = new SnapshotPruning([.. full], scope.Plan.Spec.Backup.Keep) { InUse = await BackupUses.ListAsync(scope) };
         var own = BackupSnapshot.Among(scope.Plan, all);
         var others = all
             .Where(snapshot => BackupSnapshot.Parse(scope.Plan, snapshot) is null)
@@ -71,6 +72,17 @@ internal sealed class SnapshotSet(ClusterScope scope, KubernetesApi api, string 
 
         bool IsNeeded(JsonObject volume) =>
             BoundClaim.CloudIdOf(volume) is var id && (needed.Contains(id) || others.Contains(id));
+    }
+
+    /// <summary>The snapshots that the backups have recorded, and those that the volumes name themselves.</summary>
+    private async Task<IEnumerable<Guid>> KnownSnapshotsAsync(List<Guid> volumes, IReadOnlyList<EtcdBackup> backups)
+    {
+        if (volumes.Count == 0)
+            return [];
+
+        var inCloud = await CloudLists.VolumesAsync(scope, volumes);
+        var named = inCloud.IntersectBy(volumes, volume => volume.Id).SelectMany(volume => volume.SnapshotIds);
+        return named.Union(backups.SelectMany(one => volumes.SelectMany(one.SnapshotsOf)));
     }
 
     private string WhyUnprepared(BoundClaim claim) =>

@@ -10,8 +10,11 @@ namespace Masterplan.Activities.Etcd.Backups;
 [Activity("Masterplan", "etcd",
     "Builds the data of both etcd clusters from a backup, beside the current data of every master. Nothing is stopped.",
     DisplayName = "Stage etcd restore")]
-public sealed class StageEtcdRestore : ClusterActivity, IUnplanned
+public sealed class StageEtcdRestore : ClusterActivity, IPreviewed
 {
+    /// <summary>All masters get the same backup, also if 'latest' means another one in a later attempt.</summary>
+    private const string StagingProperty = "Staging";
+
     [Required]
     [Input(DisplayName = "Backup", Description = "The backup's id.")]
     public Input<string> Backup { get; set; } = default!;
@@ -28,8 +31,12 @@ public sealed class StageEtcdRestore : ClusterActivity, IUnplanned
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var backups = scope.Context.GetRequiredService<EtcdBackups>();
-        var backup = await backups.FindAsync(scope.Cluster, scope.Context.Get(Backup) ?? "", scope.CancellationToken);
+        var id = scope.Context.GetProperty<string>(StagingProperty) ?? scope.Context.Get(Backup) ?? "";
+        var backup = await backups.FindAsync(scope.Cluster, id, scope.CancellationToken);
+        scope.Context.SetProperty(StagingProperty, backup.Id);
         var revision = long.Parse(scope.Context.Get(Revision) ?? "", CultureInfo.InvariantCulture);
+        BackupUses.NoteStaged(scope, backup.Id);
+        LastRestore.NoteStaged(scope.Service<ReservationBook>(), scope.Cluster, backup.TakenAt);
 
         return await scope.OnEachAsync(scope.NamedOrAll(Node, scope.Plan.Masters), async node =>
         {
@@ -52,6 +59,17 @@ public sealed class StageEtcdRestore : ClusterActivity, IUnplanned
 
             return null;
         });
+    }
+
+    /// <summary>The backup that a recovery takes from its survivors does not exist yet.</summary>
+    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    {
+        if (scope.Preview!.Effects.Contains(SurvivingData.Effect))
+            return;
+
+        var id = scope.Context.Get(Backup) ?? "";
+        var backup = await scope.Service<EtcdBackups>().FindAsync(scope.Cluster, id, scope.CancellationToken);
+        scope.Preview.Part<StagedBackup>().Backup = backup;
     }
 
     private static async Task<NodeCommand> CommandAsync(

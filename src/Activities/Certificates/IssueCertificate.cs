@@ -9,11 +9,13 @@ namespace Masterplan.Activities.Lifecycle;
 [Activity("Masterplan", "Certificates",
     "Issues the certificates of a node, or those of the administrators. Keeps certificates that are valid and correct.",
     DisplayName = "Issue certificates")]
+[Needs(Need.Machine, Need.PrivateAddress)]
 public sealed class IssueCertificate : ClusterActivity, IPreviewed
 {
     public static readonly TimeSpan UsualRenewBefore = TimeSpan.FromDays(30);
 
-    [Input(DisplayName = "Node", Description = "The node; empty issues the administrators' certificates.")]
+    [Input(DisplayName = "Node",
+        Description = "The node. Empty issues the administrators' certificates, and in a loop also those of the current node.")]
     public Input<string> Node { get; set; } = new("");
 
     [Input(
@@ -24,44 +26,61 @@ public sealed class IssueCertificate : ClusterActivity, IPreviewed
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        var hasChanged = await IssueAsync(scope, scope.OptionalNode(Node), scope.Context.Get(RenewBefore));
-        return hasChanged ? Progress.Done : Progress.Skipped;
+        var renewBefore = scope.Context.Get(RenewBefore);
+        var named = scope.OptionalNode(Node);
+        var ofNamed = await IssueAsync(scope, named, renewBefore);
+
+        var current = NodeIn(scope);
+        if (current == named)
+            return ofNamed;
+
+        return await IssueAsync(scope, current, renewBefore);
     }
+
+    internal override string NodeIn(ClusterScope scope) => scope.NamedOrCurrentNode(Node);
 
     Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
-        var node = scope.OptionalNode(Node);
-        if (scope.Preview!.Closed.ContainsKey(node))
+        if (scope.Preview!.Closed.ContainsKey(NodeIn(scope)))
             return Task.CompletedTask;
 
         return AttemptAsync(scope);
     }
 
-    internal static async Task<bool> IssueAsync(ClusterScope scope, string node, TimeSpan renewBefore)
+    /// <summary>Only stores the certificates; a later step writes them to the node. An empty node means the administrators.</summary>
+    internal static async Task<Progress> IssueAsync(ClusterScope scope, string node, TimeSpan renewBefore)
     {
         var holder = node.Length == 0 ? CertificateHolders.People : node;
         var profiles = await ProfilesAsync(scope, node);
-        var factory = scope.Service<CertificateFactory>();
         var issuer = scope.Secrets.IssuerOf(scope.Cluster);
         var held = scope.Secrets.Certificates(scope.Cluster, holder);
-        var wanted = profiles.ToDictionary(profile => profile.Id, KeepOrIssue, StringComparer.Ordinal);
 
-        var hasChanged = wanted.Count != held.Count
-            || wanted.Any(pair => !held.TryGetValue(pair.Key, out var before) || before != pair.Value);
-        if (hasChanged)
-            scope.Secrets.SaveCertificates(scope.Cluster, holder, wanted);
-        return hasChanged;
-
-        IssuedCertificate KeepOrIssue(CertificateProfile profile)
+        var certificates = new Dictionary<string, IssuedCertificate>(StringComparer.Ordinal);
+        var hasIssued = false;
+        foreach (var profile in profiles)
         {
-            if (held.TryGetValue(profile.Id, out var certificate))
+            if (held.TryGetValue(profile.Id, out var old) && IsStillGood(old, profile))
             {
-                var facts = CertificateFacts.Read(certificate.Certificate);
-                if (factory.Left(facts) > renewBefore && facts.Says(profile, issuer.AuthorityOf(profile).Certificate))
-                    return certificate;
+                certificates.Add(profile.Id, old);
+                continue;
             }
 
-            return issuer.Issue(profile);
+            certificates.Add(profile.Id, issuer.Issue(profile));
+            hasIssued = true;
+        }
+
+        var holdsUnneeded = held.Count > certificates.Count;
+        if (!hasIssued && !holdsUnneeded)
+            return Progress.Skipped;
+
+        scope.Secrets.SaveCertificates(scope.Cluster, holder, certificates);
+        return Progress.Done;
+
+        bool IsStillGood(IssuedCertificate certificate, CertificateProfile profile)
+        {
+            var facts = CertificateFacts.Read(certificate.Certificate);
+            var validFor = scope.Service<CertificateFactory>().Left(facts);
+            return validFor > renewBefore && facts.Says(profile, issuer.AuthorityOf(profile).Certificate);
         }
     }
 

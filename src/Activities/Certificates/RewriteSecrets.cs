@@ -17,7 +17,7 @@ public sealed class RewriteSecrets : ClusterActivity, IPreviewed
         return Progress.Done;
     }
 
-    internal static async Task RewriteAsync(ClusterScope scope)
+    internal static async Task RewriteAsync(ClusterScope scope, string? cause = null)
     {
         var api = await scope.AnyApiServerAsync();
         var next = "";
@@ -31,7 +31,7 @@ public sealed class RewriteSecrets : ClusterActivity, IPreviewed
                 .Select(metadata => $"/api/v1/namespaces/{metadata["namespace"]}/secrets/{metadata["name"]}")
                 .ToList();
 
-            var changes = paths.Select(path => Change.Of(Verbs.Encrypt, Subjects.ApiPath, path));
+            var changes = paths.Select(path => Change.Of(Verbs.Encrypt, Subjects.ApiPath, path, cause: cause));
             await scope.ChangeAsync([.. changes], () => RewriteAllAsync(api, paths, scope.CancellationToken));
 
             next = page?["metadata"]?["continue"]?.GetValue<string>() ?? "";

@@ -8,6 +8,7 @@ namespace Masterplan.Activities.Nodes;
     "Takes one step in replacing the key that encrypts Kubernetes Secrets. "
     + "The masters must be configured after each step.",
     DisplayName = "Rotate encryption key")]
+[Needs(Need.KeysOnMasters, Need.RewrittenSecrets)]
 public sealed class RotateEncryptionKey : ClusterActivity, IPreviewed
 {
     [Required]
@@ -16,21 +17,31 @@ public sealed class RotateEncryptionKey : ClusterActivity, IPreviewed
         Description = "add: masters learn a new key. use: they encrypt with it. retire: they forget the old ones.")]
     public Input<string> Step { get; set; } = default!;
 
-    protected override Task<Progress> AttemptAsync(ClusterScope scope)
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        var keys = scope.Secrets.EncryptionKeys(scope.Cluster);
-        var rotated = scope.Context.Get(Step) switch
-        {
-            "add" => EncryptionKey.Add(keys),
-            "use" => EncryptionKey.Use(keys),
-            "retire" => EncryptionKey.Retire(keys),
-            var step => throw new ConfigurationException(
-                "The encryption key", "step", $"'{step}' is not one of add, use and retire."),
-        };
+        if (DueStep(scope) is not { } step)
+            return Progress.Skipped;
 
-        scope.Secrets.SaveEncryptionKeys(scope.Cluster, rotated);
-        return Task.FromResult(Progress.Done);
+        var rotated = Rotate(scope.Secrets.EncryptionKeys(scope.Cluster), step);
+        await scope.StoreAsync(RecordChanges.EncryptionKeys(step), () => scope.Secrets.SaveEncryptionKeys(scope.Cluster, rotated));
+        return Progress.Done;
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
+
+    /// <summary>Null if the stored keys have passed the step already.</summary>
+    internal string? DueStep(ClusterScope scope)
+    {
+        var step = scope.Context.Get(Step) ?? "";
+        var keys = scope.Secrets.EncryptionKeys(scope.Cluster);
+        return Rotate(keys, step).SequenceEqual(keys) ? null : step;
+    }
+
+    private static IReadOnlyList<EncryptionKey> Rotate(IReadOnlyList<EncryptionKey> keys, string step) => step switch
+    {
+        "add" => EncryptionKey.Add(keys),
+        "use" => EncryptionKey.Use(keys),
+        "retire" => EncryptionKey.Retire(keys),
+        _ => throw new ConfigurationException("The encryption key", "step", $"'{step}' is not one of add, use and retire."),
+    };
 }

@@ -1,5 +1,4 @@
 using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 using Masterplan.Exoscale;
@@ -7,7 +6,10 @@ using Masterplan.Exoscale.Operations;
 
 namespace Masterplan.Activities.Cloud;
 
-/// <summary>A change whose outcome is unknown is looked up, never repeated blindly.</summary>
+/// <summary>
+/// A step that changes the cloud. It looks at the cloud, orders the next change, and waits for that operation, until nothing differs.
+/// A change whose outcome is unknown is looked up, never repeated blindly.
+/// </summary>
 public abstract class CloudActivity : ClusterActivity, IOnlyChanges
 {
     private const string OperationsProperty = "Operations";
@@ -18,143 +20,93 @@ public abstract class CloudActivity : ClusterActivity, IOnlyChanges
 
     internal static async Task<Progress> ConvergeAsync(ClusterScope scope, Func<Task<CloudStep>> next)
     {
-        if (await PendingAsync(scope) is { } pending)
-            return pending;
-        while (true)
+        var operations = await WaitForEarlierOperationsAsync(scope);
+        while (operations.IsDone)
         {
             var step = await next();
             if (step.IsSettled)
                 return Progress.Done;
             if (step.Changes.Count == 0)
                 return Progress.NotYet(step.Awaited, OperationPolling.Delay(TimeSpan.Zero));
-            if (Follow(scope,
-                [.. step.Changes.Select(change =>
-                    (change.Operation, new PendingOperation(change.Operation.Id, change.What, scope.Clock.GetUtcNow())))]) is { } progress)
-                return progress;
+
+            var now = scope.Clock.GetUtcNow();
+            var ordered = step.Changes.Select(change => new Order(change.Operation, change.What, now));
+            operations = WaitFor(scope, [.. ordered]);
         }
+
+        return operations;
     }
 
-    private static async Task<Progress?> PendingAsync(ClusterScope scope)
+    private static async Task<Progress> WaitForEarlierOperationsAsync(ClusterScope scope)
     {
-        if (scope.Context.GetProperty<string>(OperationsProperty) is not { Length: > 0 } json)
-            return null;
-        var found = new List<(Operation, PendingOperation)>();
-        foreach (var pending in JsonSerializer.Deserialize<IReadOnlyList<PendingOperation>>(json)!)
+        var json = scope.Context.GetProperty<string>(OperationsProperty);
+        if (string.IsNullOrEmpty(json))
+            return Progress.Done;
+
+        var orders = new List<Order>();
+        foreach (var stored in JsonSerializer.Deserialize<List<StoredOperation>>(json)!)
         {
             try
             {
-                found.Add((await scope.Cloud.Operations.GetAsync(pending.Id, scope.CancellationToken), pending));
+                var operation = await scope.Cloud.Operations.GetAsync(stored.Id, scope.CancellationToken);
+                orders.Add(new(operation, stored.What, stored.Since));
             }
             catch (ExoscaleException exception) when (exception.Kind == ExoscaleErrorKind.NotFound)
             {
-                // The next attempt finds out how it ended.
+                // The cloud has forgotten the operation. The next look at the resource shows how it ended.
             }
         }
 
-        return Follow(scope, found);
+        return WaitFor(scope, orders);
     }
 
     /// <summary>Stores the running operations before it reports a failed one.</summary>
-    private static Progress? Follow(ClusterScope scope, IReadOnlyList<(Operation Now, PendingOperation Known)> operations)
+    private static Progress WaitFor(ClusterScope scope, List<Order> orders)
     {
-        var pending = operations.Where(operation => operation.Now.IsPending).Select(operation => operation.Known).ToList();
-        scope.Context.SetProperty(OperationsProperty, pending.Count == 0 ? "" : JsonSerializer.Serialize(pending));
-        foreach (var (now, known) in operations.Where(operation => !operation.Now.IsPending))
-            now.EnsureSuccess(known.What);
-        if (pending.Count == 0)
-            return null;
-        var what = pending.Count == 1 ? pending[0].What : $"{pending[0].What}, and {pending.Count - 1} more";
-        var running = scope.Clock.GetUtcNow() - pending.Min(operation => operation.Since);
-        var usual = OperationPolling.Delay(scope.Tempo.ToCloud(running));
-        var longest = scope.Context.Activity is DurableActivity step ? scope.Context.Get(step.Ceiling) : usual;
-        return Progress.NotYet(what, longest > TimeSpan.Zero && longest < usual ? longest : usual);
+        var running = orders.FindAll(order => order.Operation.IsPending);
+        Store(scope, running);
+        foreach (var ended in orders.Where(order => !order.Operation.IsPending))
+            ended.Operation.EnsureSuccess(ended.What);
+        if (running.Count == 0)
+            return Progress.Done;
+
+        var what = running[0].What;
+        if (running.Count > 1)
+            what += $", and {running.Count - 1} more";
+
+        return Progress.NotYet(what, PollingDelay(scope, running.Min(order => order.Since)));
     }
 
-    private sealed record PendingOperation(Guid Id, string What, DateTimeOffset Since);
+    private static void Store(ClusterScope scope, List<Order> running)
+    {
+        var stored = running.ConvertAll(order => new StoredOperation(order.Operation.Id, order.What, order.Since));
+        scope.Context.SetProperty(OperationsProperty, stored.Count == 0 ? "" : JsonSerializer.Serialize(stored));
+    }
+
+    private static TimeSpan PollingDelay(ClusterScope scope, DateTimeOffset since)
+    {
+        var usual = OperationPolling.Delay(scope.Tempo.ToCloud(scope.Clock.GetUtcNow() - since));
+        if (scope.Context.Activity is not DurableActivity step)
+            return usual;
+
+        var longest = scope.Context.Get(step.Ceiling);
+        if (longest > TimeSpan.Zero && longest < usual)
+            return longest;
+
+        return usual;
+    }
+
+    private sealed record Order(Operation Operation, string What, DateTimeOffset Since);
+
+    /// <summary>Suspended runs contain this as JSON, so its fields must keep their names.</summary>
+    private sealed record StoredOperation(Guid Id, string What, DateTimeOffset Since);
 }
 
+/// <summary>A <see cref="CloudActivity"/> for one node.</summary>
 public abstract class CloudNodeActivity : NodeActivity, IOnlyChanges
 {
     protected abstract Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node);
 
     protected override Task<Progress> AttemptAsync(ClusterScope scope, string name) =>
         CloudActivity.ConvergeAsync(scope, () => NextAsync(scope, scope.Plan.Node(name)));
-}
-
-public sealed record CloudStep(IReadOnlyList<(Operation Operation, string What)> Changes, string Awaited = "")
-{
-    // Instances that fail to start are replaced a few times. After more orders, the cloud probably does not list what it created.
-    private const int MostOrders = 5;
-
-    public static CloudStep Settled { get; } = new([]);
-
-    public bool IsSettled => Changes.Count == 0 && Awaited.Length == 0;
-
-    public static async Task<CloudStep> FoundAsync(ClusterScope scope, string kind, string name, string id, string? address = null)
-    {
-        await scope.RecordAsync(kind, name, id, address);
-        return Settled;
-    }
-
-    public static Task<CloudStep> ChangeAsync(ClusterScope scope, string what, Func<Task<Operation>> begin) =>
-        ChangeAsync(scope, new Change(ChangeKind.Api, what), begin);
-
-    public static Task<CloudStep> CreateAsync(
-        ClusterScope scope, string kind, string name, string what, Func<Task<Operation>> begin) =>
-        CreateAsync(scope, kind, name, new Change(ChangeKind.Api, what), begin);
-
-    public static Task<CloudStep> ChangeAllAsync<T>(
-        ClusterScope scope, IReadOnlyList<T> wanted, Func<T, Task<Operation>> begin, Func<T, string> what) =>
-        ChangeAllAsync(scope, wanted, begin, one => new Change(ChangeKind.Api, what(one)));
-
-    /// <summary>In a preview, a change is settled at once, so that the step continues with its next decision.</summary>
-    internal static async Task<CloudStep> ChangeAsync(
-        ClusterScope scope, Change change, Func<Task<Operation>> begin)
-    {
-        var operation = await scope.ChangeAsync([change], begin);
-        return scope.Preview is null ? new([(operation, change.What)]) : Settled;
-    }
-
-    internal static Task<CloudStep> CreateAsync(
-        ClusterScope scope, string name, Change change, Func<Task<Operation>> begin) =>
-        CreateAsync(scope, change.Data.Kind, name, change, begin);
-
-    /// <summary>The ledger has the name before the request, and the id after it.</summary>
-    private static async Task<CloudStep> CreateAsync(
-        ClusterScope scope, string kind, string name, Change change, Func<Task<Operation>> begin)
-    {
-        var orders = await scope.Service<ChangeLog>().TimesAsync(scope.Run, change, scope.CancellationToken);
-        if (orders >= MostOrders)
-            throw new ConfigurationException(
-                $"The {kind} '{name}'", "",
-                $"This run has created it {MostOrders} times, but the cloud does not list it. Look at what the cloud lists, delete what is "
-                    + $"left over, cancel this run, and run `masterplan bootstrap {scope.Cluster}`.");
-        await scope.AnnounceAsync(kind, name);
-        var step = await ChangeAsync(scope, change, begin);
-        if (!step.IsSettled)
-            await scope.RecordAsync(kind, name, step.Changes[0].Operation.ReferenceId.ToString());
-        return step;
-    }
-
-    /// <summary>Begins independent changes before it waits for any. If a later one cannot begin, the next attempt reports why.</summary>
-    internal static async Task<CloudStep> ChangeAllAsync<T>(
-        ClusterScope scope, IReadOnlyList<T> wanted, Func<T, Task<Operation>> begin, Func<T, Change> change)
-    {
-        var begun = new List<(Operation, string)>();
-        foreach (var one in wanted)
-        {
-            try
-            {
-                begun.AddRange((await ChangeAsync(scope, change(one), () => begin(one))).Changes);
-            }
-            catch (ExoscaleException) when (begun.Count > 0)
-            {
-                break;
-            }
-        }
-
-        return new(begun);
-    }
-
-    public static CloudStep Waiting(string what) => new([], what);
 }

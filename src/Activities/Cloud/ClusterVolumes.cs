@@ -1,4 +1,5 @@
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Exoscale;
 using Masterplan.Exoscale.BlockStorage;
@@ -31,6 +32,15 @@ public static class ClusterVolumes
         ];
     }
 
+    /// <summary>The backups' snapshots come and go, so their volume stands for them.</summary>
+    internal static async Task ConfirmDeletionAsync(ClusterScope scope)
+    {
+        var all = await ListAsync(scope.Cloud, scope.Plan, scope.CancellationToken);
+        var volumes = all.Where(one => one.Kind == ResourceKinds.Volume).Select(one => one.Deletion);
+        var teardown = DataLoss.OfTeardown(scope.Cluster);
+        await (teardown with { Items = [.. teardown.Items, .. volumes] }).ConfirmAsync(scope);
+    }
+
     internal static async Task<CloudStep> DetachAsync(ClusterScope scope, IReadOnlyList<Volume> volumes)
     {
         try
@@ -54,5 +64,7 @@ public static class ClusterVolumes
 /// <summary>Size is in GiB. A snapshot has the size of its volume, or 0 if that is unknown.</summary>
 public sealed record ClusterVolume(string Kind, Guid Id, string Name, long Size)
 {
+    internal Loss Deletion => new(LossKind.Volume, $"{Id}", $"The {this} is deleted with its data.");
+
     public override string ToString() => Size > 0 ? $"{Kind} {Name} ({Size} GiB)" : $"{Kind} {Name}";
 }

@@ -12,44 +12,26 @@ public sealed class CreateSecurityGroup : CloudActivity, IPreviewed
         Options = new[] { "master", "worker" })]
     public Input<string> Role { get; set; } = default!;
 
-    protected override Task<CloudStep> NextAsync(ClusterScope scope) =>
-        AdvanceAsync(scope, SecurityGroupLookup.Planned(scope.Plan, scope.Context.Get(Role)));
+    protected override Task<CloudStep> NextAsync(ClusterScope scope)
+    {
+        var group = SecurityGroupLookup.Planned(scope.Plan, scope.Context.Get(Role));
+        return AdvanceAsync(scope, group);
+    }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, PlannedGroup group)
     {
-        if (await SecurityGroupLookup.FindAsync(scope, group.Name) is not null)
+        var existing = await SecurityGroupLookup.FindAsync(scope, group.Name);
+        if (existing is not null)
             return CloudStep.Settled;
+
+        // A security group has no labels, so its description says which cluster owns it.
+        var description = Ownership.OfSecurityGroup(scope, group);
         return await CloudStep.CreateAsync(
-            scope, group.Name, Change.Of(Verbs.Create, Subjects.SecurityGroup, group.Name),
-            () => scope.Cloud.SecurityGroups.CreateAsync(group.Name, Ownership.OfSecurityGroup(scope, group), scope.CancellationToken));
-    }
-}
-
-[Activity("Masterplan", "Cloud", "Creates an anti-affinity group, which keeps up to eight nodes on different hypervisors.",
-    DisplayName = "Create anti-affinity group")]
-public sealed class CreateAntiAffinityGroup : CloudActivity, IPreviewed
-{
-    [Required]
-    [Input(DisplayName = "Group", Description = "The name of one of the plan's anti-affinity groups.")]
-    public Input<string> Group { get; set; } = default!;
-
-    protected override Task<CloudStep> NextAsync(ClusterScope scope) => AdvanceAsync(scope, scope.Context.Get(Group) ?? "");
-
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
-
-    internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, string name)
-    {
-        var found = (await scope.Cloud.AntiAffinityGroups.ListAsync(scope.CancellationToken)).FirstOrDefault(group => group.Name == name);
-        if (found is not null)
-        {
-            await Ownership.DemandAsync(scope, ResourceKinds.AntiAffinityGroup, name, found.Id, scope.Owns(found));
-            return await CloudStep.FoundAsync(scope, ResourceKinds.AntiAffinityGroup, name, found.Id.ToString());
-        }
-
-        return await CloudStep.CreateAsync(
-            scope, name, Change.Of(Verbs.Create, Subjects.AntiAffinityGroup, name),
-            () => scope.Cloud.AntiAffinityGroups.CreateAsync(name, Ownership.OfAntiAffinityGroups(scope), scope.CancellationToken));
+            scope,
+            group.Name,
+            Change.Of(Verbs.Create, Subjects.SecurityGroup, group.Name),
+            () => scope.Cloud.SecurityGroups.CreateAsync(group.Name, description, scope.CancellationToken));
     }
 }

@@ -22,7 +22,7 @@ public sealed class CreateVolumeKey : CloudActivity, IPreviewed
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
-    private static async Task<CloudStep> AdvanceAsync(ClusterScope scope, TimeSpan maximumAge)
+    internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, TimeSpan maximumAge)
     {
         if (!scope.Plan.Spec.AddOns.Volumes)
             return CloudStep.Settled;

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 using Masterplan.Exoscale.Instances;
@@ -31,7 +32,7 @@ internal static class Protection
 
         // A spec that only forgets the field lifts the protection too, so a terminal has to ask.
         if (!isWanted)
-            scope.Preview?.Losses.Enqueue("The cluster loses its protection from a teardown.");
+            scope.Preview?.Losses.Enqueue(new(LossKind.Protection, scope.Cluster, "The cluster loses its protection from a teardown."));
         await SetAsync(scope, node.Name, instance, isWanted);
     }
 

@@ -1,7 +1,7 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;

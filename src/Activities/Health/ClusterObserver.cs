@@ -121,7 +121,7 @@ internal sealed partial class ClusterObserver(ClusterScope scope)
             return snapshot with { Instances = new(null, "This process has no key for the cloud.") };
 
         var instances = await Observed.ReadAsync(scope, "The instances", Patience,
-            own => own.Cloud.Instances.ListAsync(cancellationToken: own.CancellationToken));
+            own => CloudLists.InstancesAsync(own.Cloud, snapshot.Held, own.CancellationToken));
         var absent = instances.Value is { } listed
             ? AbsentMachine.AllOf(scope.Plan, snapshot.Held, listed)
             : [];

@@ -1,9 +1,9 @@
 using System.Reflection;
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Usage;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 
 namespace Masterplan.Activities.Health;
 

@@ -1,8 +1,8 @@
 using Masterplan.Activities.AddOns;
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Health.Usage;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 

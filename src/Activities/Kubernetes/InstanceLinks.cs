@@ -34,6 +34,7 @@ internal static class InstanceLinks
         foreach (var name in Stale(nodes, await ProviderIdsAsync(scope, nodes)))
         {
             await scope.DeleteNodeObjectAsync(api, name);
+            SinceDeletion(scope).Reset();
             nodes.Remove(name);
         }
 
@@ -93,13 +94,15 @@ internal static class InstanceLinks
             ? Progress.NotYet($"Node '{starting}' is starting: {nodes[starting].WhyNotReady()}") : null;
     }
 
+    private static StepTimer SinceDeletion(ClusterScope scope) => new(scope.Context, "CsiNodeSince");
+
     /// <summary>A kubelet that still finds the old CSINode ends up without one (kubernetes/kubernetes#143771).</summary>
     private static async Task<Progress?> WaitForCsiNodesAsync(ClusterScope scope, KubernetesApi api, List<string> deleted)
     {
         foreach (var name in deleted)
         {
             var exists = await api.GetAsync($"/apis/storage.k8s.io/v1/csinodes/{name}", scope.CancellationToken) is not null;
-            if (exists && DurableActivity.TimeSinceFirst(scope.Context, "CsiNodeSince") < PatienceOfCollection)
+            if (exists && SinceDeletion(scope).Measure() < PatienceOfCollection)
                 return Progress.NotYet($"The old CSINode of '{name}' is being deleted");
         }
 

@@ -110,13 +110,26 @@ public sealed class KubernetesApi(string server, HttpClient http) : IDisposable
         var next = "";
         do
         {
-            var page = await GetAsync($"{path}{separator}limit={size}&continue={Uri.EscapeDataString(next)}", cancellationToken);
+            var page = await PageAsync($"{path}{separator}limit={size}&continue={Uri.EscapeDataString(next)}", cancellationToken);
             foreach (var item in (page?["items"] as JsonArray ?? []).OfType<JsonObject>())
                 yield return item;
 
             next = $"{page?["metadata"]?["continue"]}";
         }
         while (next.Length > 0);
+    }
+
+    /// <summary>A continuation expires after five minutes, or with a compaction. The list must then begin again.</summary>
+    private async Task<JsonObject?> PageAsync(string path, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await GetAsync(path, cancellationToken);
+        }
+        catch (KubernetesException expired) when (expired.Answer?.Status == HttpStatusCode.Gone)
+        {
+            throw new KubernetesException(expired.Message, isTransient: true, expired);
+        }
     }
 
     /// <summary>False if the object exists. A namespace or kind that is not found may be a moment too new.</summary>

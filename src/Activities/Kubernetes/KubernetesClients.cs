@@ -110,12 +110,15 @@ public static class ClusterScopeExtensions
         scope.Service<IKubernetesClients>()
             .At(scope.Cluster, (await scope.InstanceAsync(master)).SshAddress!, scope.Plan.Spec.Kubernetes.ApiPort);
 
-    /// <summary>Null if the master's API server is ready.</summary>
-    internal static async Task<Progress?> WaitForApiServerAsync(this ClusterScope scope, string master)
+    /// <summary>Done if the master's API server is ready.</summary>
+    internal static async Task<Progress> WaitForApiServerAsync(this ClusterScope scope, string master)
     {
         var api = await scope.ApiServerAsync(master);
         var readiness = await api.ReadinessAsync(scope.CancellationToken);
-        return readiness.IsReady ? null : Progress.NotYet($"The API server of '{master}' is not ready: {readiness.Error}");
+        if (readiness.IsReady)
+            return Progress.Done;
+
+        return Progress.NotYet($"The API server of '{master}' is not ready: {readiness.Error}");
     }
 
     public static async Task DeleteNodeObjectAsync(this ClusterScope scope, KubernetesApi api, string name)

@@ -1,8 +1,8 @@
 using k8s.Models;
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 
@@ -55,31 +55,6 @@ public sealed class WaitForNodesReady : ClusterActivity, IUnplanned
             return;
         await using var node = await scope.OpenAsync(name);
         await scope.RestartAsync(node, [NodeUnits.Kubelet]);
-    }
-}
-
-[Activity("Masterplan", "Kubernetes", "Waits until the API server of one master, or of every master, is ready.",
-    DisplayName = "Wait for API server")]
-public sealed class WaitForApiServer : ClusterActivity, IUnplanned
-{
-    [Input(DisplayName = "Node", Description = "The master; empty waits for all of them.")]
-    public Input<string> Node { get; set; } = new("");
-
-    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
-    {
-        var name = scope.OptionalNode(Node);
-        var masters = name.Length > 0 ? [name] : scope.Plan.Masters.Select(master => master.Name).ToList();
-        var missing = new List<string>();
-        foreach (var master in masters)
-        {
-            var api = await scope.ApiServerAsync(master);
-            if (await api.ReadinessAsync(scope.CancellationToken) is { Error: { } error })
-                missing.Add($"{master} ({error})");
-        }
-
-        return missing.Count == 0
-            ? Progress.Done
-            : Progress.NotYet($"API server not ready on {string.Join(", ", missing)}");
     }
 }
 

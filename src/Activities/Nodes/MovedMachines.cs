@@ -18,6 +18,8 @@ internal sealed record MovedMachine(string Name, string From, string To)
 
 internal static class MovedMachines
 {
+    private static readonly TimeSpan CloudPatience = TimeSpan.FromSeconds(10);
+
     public static List<MovedMachine> Of(
         ClusterPlan plan,
         IEnumerable<PlannedNode> built,
@@ -40,7 +42,7 @@ internal static class MovedMachines
         var configured = (await scope.NodesAsync()).Where(row => row.ConfiguredAt is not null);
         var masters =
             scope.Plan.Masters.IntersectBy(configured.Select(row => row.Name), master => master.Name);
-        var instances = await scope.Cloud.Instances.ListAsync(cancellationToken: scope.CancellationToken);
+        var instances = await CloudLists.InstancesAsync(scope);
         var moved = Of(scope.Plan, masters, await scope.HeldAsync(), instances);
         return moved.FindAll(machine => machine.HasLeftEtcd);
     }
@@ -55,13 +57,13 @@ internal static class MovedMachines
             _ => ($"recover {cluster}", "brings etcd's members together again, and keeps their data"),
         };
 
-    /// <summary>Connects to the address that the cloud reports. The host key still has to match.</summary>
+    /// <summary>Connects to the address that the cloud reports, or without the cloud to the known one. The host key has to match.</summary>
     public static async Task<INode> OpenAsync(ClusterScope scope, string node)
     {
         var entry = await scope.InstanceAsync(node);
-        var instance =
-            await scope.Cloud.Instances.FindAsync(Guid.Parse(entry.ResourceId!), scope.CancellationToken);
-        if (instance is { PublicIp: { Length: > 0 } address })
+        var seen = await Observed.ReadAsync(scope, "The instance", CloudPatience,
+            own => own.Cloud.Instances.GetAsync(Guid.Parse(entry.ResourceId!), own.CancellationToken));
+        if (seen.Value is { PublicIp: { Length: > 0 } address })
             entry = entry with { Address = address };
 
         return await scope.OpenAsync(entry);

@@ -1,157 +1,237 @@
-using System.Text.RegularExpressions;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Nodes;
 
-/// <summary>A new process must never find the old one on its port, so a new manifest is written only when the old pod is gone.</summary>
+/// <summary>
+/// Starts, replaces and ends static pods. A new process must never find the old one on its port,
+/// so a new manifest is written only when the old pod is gone and its ports are free.
+/// </summary>
 internal static class StaticPodChange
 {
-    /// <summary>Null once all pods run.</summary>
-    public static async Task<Progress?> WaitAsync(ClusterScope scope, INode node, IReadOnlyList<StaticPod> pods)
-    {
-        if (scope.Preview is not null)
-            return null;
-        var running = (await SandboxesAsync(scope, node)).Where(sandbox => sandbox.IsReady).Select(sandbox => sandbox.Uid).ToHashSet();
-        return pods.FirstOrDefault(pod => !running.Contains(pod.Uid)) is { } starting
-            ? Progress.NotYet($"Static pod '{starting.Name}' on '{node.Name}' is starting")
-            : null;
-    }
-
-    /// <summary>Null once the node has the new manifest of every pod. Steps reach it through the node driver.</summary>
-    public static async Task<Progress?> ReplaceAsync(
+    /// <summary>Done once the node has the new manifest of every pod. Steps reach this through the node driver.</summary>
+    public static async Task<Progress> ReplaceAsync(
         ClusterScope scope, INode node, IReadOnlyList<StaticPod> pods, Func<Task> beforeEtcdStops)
     {
-        var facts = await node.InspectAsync([.. pods.Select(pod => pod.Manifest.Path)], scope.CancellationToken);
-        var due = pods.Where(pod => facts.GetValueOrDefault(pod.Manifest.Path) != pod.Manifest.Fact).ToList();
+        var found = await node.InspectAsync(ManifestsOf(pods), scope.CancellationToken);
+        var due = pods.Where(pod => found.GetValueOrDefault(pod.Manifest.Path) != pod.Manifest.Fact).ToList();
         if (due.Count == 0)
-            return null;
-        var old = due.Where(pod => facts.ContainsKey(pod.Manifest.Path)).ToList();
-        if (old.Count > 0 && scope.Preview is null
-            && ServiceGap.Open(scope.Context, $"Static pods on '{node.Name}' are being replaced") is { } opening)
-            return opening;
+            return Progress.Done;
+
+        var old = due.FindAll(pod => found.ContainsKey(pod.Manifest.Path));
         foreach (var pod in old)
             await node.PullAsync(pod.Image, scope.CancellationToken);
+
+        var hold = await HoldCancelAsync(scope, node, old);
+        if (!hold.IsDone)
+            return hold;
+
         if (old.Exists(pod => pod.Name == StaticPods.Etcd))
             await beforeEtcdStops();
-        await ManifestTimer.StartAsync(scope, node, due, old);
-        await scope.RemoveAsync(node, [.. old.Select(pod => pod.Manifest.Path)]);
-        var obstacles = scope.Preview is null ? await ObstaclesAsync(scope, node, due) : [];
-        var free = due.Except(obstacles.Select(obstacle => obstacle.Pod)).ToList();
-        await StartAsync(scope, node, free);
-        if (obstacles.Count == 0 && scope.Preview is null)
-        {
-            await ManifestTimer.StopAsync(scope, node);
-            ServiceGap.Close(scope.Context);
-        }
 
-        return Wait(node, obstacles);
+        await ManifestTimer.StartAsync(scope, node, due, old);
+        await StopAsync(scope, node, old);
+        return await StartWhenFreeAsync(scope, node, due);
     }
 
     /// <summary>The kubelet starts a pod, or replaces it, when it finds its manifest.</summary>
     public static async Task StartAsync(ClusterScope scope, INode node, IReadOnlyList<StaticPod> pods)
     {
-        var changes = pods.SelectMany(pod => new Change[]
+        var changes = new List<Change>();
+        foreach (var pod in pods)
         {
-            Change.Of(Verbs.Write, Subjects.File, pod.Manifest.Path, node.Name),
-            Change.Of(Verbs.Restart, Subjects.StaticPod, pod.Name, node.Name),
-        });
+            changes.Add(Change.Of(Verbs.Write, Subjects.File, pod.Manifest.Path, node.Name));
+            changes.Add(Change.Of(Verbs.Restart, Subjects.StaticPod, pod.Name, node.Name));
+        }
+
+        var manifests = pods.Select(pod => pod.Manifest).ToList();
         if (pods.Count > 0)
-            await scope.ChangeAsync([.. changes], () => node.UploadAsync([.. pods.Select(pod => pod.Manifest)], scope.CancellationToken));
+            await scope.ChangeAsync(changes, () => node.UploadAsync(manifests, scope.CancellationToken));
         if (pods.Any(pod => pod.Reloads))
             await node.DeleteAsync([HaproxyFiles.ReloadDue.Path], scope.CancellationToken);
-        scope.Preview?.Part<AssumedFiles>().Write(node.Name, pods.Select(pod => pod.Manifest));
+
+        scope.Preview?.Part<AssumedFiles>().Write(node.Name, manifests);
     }
 
-    /// <summary>Null once nothing is left of the pods, which get no time to finish. They stay stopped after a reboot.</summary>
-    public static async Task<Progress?> EndAsync(ClusterScope scope, INode node, params string[] names)
+    /// <summary>Done once all pods run.</summary>
+    public static async Task<Progress> WaitAsync(ClusterScope scope, INode node, IReadOnlyList<StaticPod> pods)
     {
-        var pods = (await scope.ConfigurationAsync(node.Name)).StaticPods.Where(pod => names.Contains(pod.Name)).ToList();
+        if (scope.Preview is not null)
+            return Progress.Done;
+
+        var sandboxes = await Sandbox.ListAsync(node, scope.CancellationToken);
+        foreach (var pod in pods)
+        {
+            if (!sandboxes.Exists(sandbox => sandbox.IsReady && sandbox.Uid == pod.Uid))
+                return Progress.NotYet($"Static pod '{pod.Name}' on '{node.Name}' is starting");
+        }
+
+        return Progress.Done;
+    }
+
+    /// <summary>Done once nothing is left of the pods, which get no time to finish. They stay stopped after a reboot.</summary>
+    public static async Task<Progress> EndAsync(ClusterScope scope, INode node, params string[] names)
+    {
+        var configuration = await scope.ConfigurationAsync(node.Name);
+        var pods = configuration.StaticPods.Where(pod => names.Contains(pod.Name)).ToList();
         await ManifestTimer.StopAsync(scope, node);
-        await scope.RemoveAsync(node,
-            [.. (await node.InspectAsync([.. pods.Select(pod => pod.Manifest.Path)], scope.CancellationToken)).Keys]);
+        var found = await node.InspectAsync(ManifestsOf(pods), scope.CancellationToken);
+        await scope.RemoveAsync(node, [.. found.Keys]);
+        if (scope.Preview is not null)
+            return Progress.Done;
+
         // Without containerd, there are no containers.
-        if (scope.Preview is not null || (await node.InactiveAsync([NodeUnits.Containerd], scope.CancellationToken)).Count > 0)
-            return null;
-        var running = (await SandboxesAsync(scope, node)).Where(sandbox =>
-            sandbox.IsReady && pods.Any(pod => sandbox.Name == $"{pod.Name}-{node.Name}")).Select(sandbox => sandbox.Id).ToList();
+        var inactive = await node.InactiveAsync([NodeUnits.Containerd], scope.CancellationToken);
+        if (inactive.Count > 0)
+            return Progress.Done;
+
+        var sandboxes = await SandboxesOfAsync(scope, node, pods);
+        var running = sandboxes.Where(sandbox => sandbox.IsReady).Select(sandbox => sandbox.Id).ToList();
         if (running.Count > 0)
             await node.MustRunAsync(scope.CancellationToken, ["crictl", "stopp", .. running]);
-        return Wait(node, await ObstaclesAsync(scope, node, pods));
+
+        return WaitOrRetry(node, await FindObstaclesAsync(scope, node, pods));
     }
 
-    private static Progress? Wait(INode node, IReadOnlyList<Obstacle> obstacles)
+    /// <summary>Whether a process holds a port of a pod that does not run.</summary>
+    public static async Task<bool> IsBlockedAsync(ClusterScope scope, INode node, StaticPod pod)
     {
-        if (obstacles.FirstOrDefault(obstacle => obstacle.Port is null) is { } stopping)
-            return Progress.NotYet($"The old static pod '{stopping.Pod.Name}' on '{node.Name}' is stopping");
-        return obstacles is [{ Port: { } port, Pod: var pod }, ..]
-            ? throw new NodeException(
-                $"Port {port.Port} of node '{node.Name}', which static pod '{pod.Name}' needs, is still held "
-                    + $"by {port.Process}. It is tried again until the port is free; to free it by hand, end that process.",
-                isTransient: true)
-            : null;
-    }
+        var sandboxes = await SandboxesOfAsync(scope, node, [pod]);
+        if (sandboxes.Exists(sandbox => sandbox.IsReady))
+            return false;
 
-    private static async Task<IReadOnlyList<Obstacle>> ObstaclesAsync(ClusterScope scope, INode node, IReadOnlyList<StaticPod> pods)
-    {
-        var sandboxes = (await SandboxesAsync(scope, node))
-            .Where(sandbox => pods.Any(pod => sandbox.Name == $"{pod.Name}-{node.Name}")).ToList();
-        // The kubelet delays a new pod by 10 s or more if it has not yet removed the old one's control group.
-        var ended = sandboxes.Where(sandbox => !sandbox.IsReady).ToList();
-        var removed = ended.Count == 0 ? []
-            : await node.InactiveAsync([.. ended.Select(sandbox => sandbox.Slice)], scope.CancellationToken);
-        var inUse = sandboxes.Where(sandbox => sandbox.IsReady).Select(sandbox => sandbox.Slice);
-        await AbandonedPods.ClearAsync(scope, node, [.. ended.Select(sandbox => sandbox.Slice).Except(removed).Except(inUse)]);
-        var left = sandboxes.Where(sandbox => !removed.Contains(sandbox.Slice)).Select(sandbox => sandbox.Name).ToHashSet();
         var listening = await node.MustRunAsync(scope.CancellationToken, "ss", "-Hltnp");
-        return
-        [
-            .. from pod in pods
-               let isLeft = left.Contains($"{pod.Name}-{node.Name}")
-               let port = isLeft ? null : ListeningPort.Find(listening, pod.Ports)
-               where isLeft || port is not null
-               select new Obstacle(pod, port),
-        ];
+        return ListeningPort.Find(listening, pod.Ports) is not null;
     }
 
-    private static async Task<IEnumerable<Sandbox>> SandboxesAsync(ClusterScope scope, INode node)
+    /// <summary>The hold lasts only minutes, so it begins after the interlock has agreed.</summary>
+    private static async Task<Progress> HoldCancelAsync(ClusterScope scope, INode node, List<StaticPod> old)
     {
-        var output = await node.MustRunAsync(scope.CancellationToken, "crictl", "pods", "--label", StaticPod.Label, "-o", "json");
-        return (JsonNode.Parse(output)?["items"]?.AsArray() ?? []).Select(item => new Sandbox(
-            $"{item!["id"]}", $"{item["metadata"]!["name"]}", $"{item["metadata"]!["uid"]}", $"{item["state"]}" == "SANDBOX_READY"));
+        if (old.Count == 0 || scope.Preview is not null)
+            return Progress.Done;
+
+        var gap = new ServiceGap(scope.Context);
+        if (gap.IsHeld)
+            return Progress.Done;
+
+        var removals = old.Select(pod => Change.Of(Verbs.Remove, Subjects.File, pod.Manifest.Path, node.Name));
+        await scope.Interlock.PassAsync(scope, removals);
+        return gap.Open($"Static pods on '{node.Name}' are being replaced");
     }
 
-    /// <summary>Without a port, the old pod is still stopping.</summary>
-    private sealed record Obstacle(StaticPod Pod, ListeningPort? Port);
+    private static async Task StopAsync(ClusterScope scope, INode node, List<StaticPod> old)
+    {
+        await scope.RemoveAsync(node, ManifestsOf(old));
+        if (old.Count > 0 && scope.Preview is null)
+            new ServiceGap(scope.Context).NoteStop();
+    }
 
+    private static async Task<Progress> StartWhenFreeAsync(ClusterScope scope, INode node, List<StaticPod> pods)
+    {
+        if (scope.Preview is not null)
+        {
+            await StartAsync(scope, node, pods);
+            return Progress.Done;
+        }
+
+        var obstacles = await FindObstaclesAsync(scope, node, pods);
+        var blocked = obstacles.Select(obstacle => obstacle.Pod);
+        await StartAsync(scope, node, [.. pods.Except(blocked)]);
+        if (obstacles.Count > 0)
+            return WaitOrRetry(node, obstacles);
+
+        await ManifestTimer.StopAsync(scope, node);
+        new ServiceGap(scope.Context).Close();
+        return Progress.Done;
+    }
+
+    /// <summary>
+    /// A busy port, as after a failed restart of etcd, is a transient fault.
+    /// <see cref="DurableActivity"/> retries the step until the port is free.
+    /// </summary>
+    private static Progress WaitOrRetry(INode node, List<Obstacle> obstacles)
+    {
+        if (obstacles.Count == 0)
+            return Progress.Done;
+
+        var stopping = obstacles.Find(obstacle => obstacle.BusyPort is null);
+        if (stopping is not null)
+            return Progress.NotYet($"The old static pod '{stopping.Pod.Name}' on '{node.Name}' is stopping");
+
+        var (pod, busy) = obstacles[0];
+        throw new NodeException(
+            $"Port {busy!.Port} of node '{node.Name}', which static pod '{pod.Name}' needs, is still held by {busy.Process}. "
+                + "It is tried again until the port is free; to free it by hand, end that process.",
+            isTransient: true)
+        {
+            Cause = pod.Name == StaticPods.Etcd ? Causes.EtcdPortBusy : null,
+        };
+    }
+
+    private static async Task<List<Obstacle>> FindObstaclesAsync(ClusterScope scope, INode node, List<StaticPod> pods)
+    {
+        var remains = await FindRemainsAsync(scope, node, pods);
+        var listening = await node.MustRunAsync(scope.CancellationToken, "ss", "-Hltnp");
+
+        var obstacles = new List<Obstacle>();
+        foreach (var pod in pods)
+        {
+            var busyPort = ListeningPort.Find(listening, pod.Ports);
+            if (remains.Exists(sandbox => sandbox.IsOf(pod, node)))
+                obstacles.Add(new(pod, BusyPort: null));
+            else if (busyPort is not null)
+                obstacles.Add(new(pod, busyPort));
+        }
+
+        return obstacles;
+    }
+
+    /// <summary>The kubelet delays a new pod by 10 s or more if it has not yet removed the old one's control group.</summary>
+    private static async Task<List<Sandbox>> FindRemainsAsync(ClusterScope scope, INode node, List<StaticPod> pods)
+    {
+        var sandboxes = await SandboxesOfAsync(scope, node, pods);
+        var inUse = sandboxes.Where(sandbox => sandbox.IsReady).Select(sandbox => sandbox.Slice);
+        var ended = sandboxes.Where(sandbox => !sandbox.IsReady).Select(sandbox => sandbox.Slice).ToList();
+
+        IReadOnlyList<string> removed = [];
+        if (ended.Count > 0)
+            removed = await node.InactiveAsync(ended, scope.CancellationToken);
+
+        await AbandonedPods.ClearAsync(scope, node, [.. ended.Except(removed).Except(inUse)]);
+        return sandboxes.FindAll(sandbox => !removed.Contains(sandbox.Slice));
+    }
+
+    private static async Task<List<Sandbox>> SandboxesOfAsync(ClusterScope scope, INode node, List<StaticPod> pods)
+    {
+        var all = await Sandbox.ListAsync(node, scope.CancellationToken);
+        return all.FindAll(sandbox => pods.Exists(pod => sandbox.IsOf(pod, node)));
+    }
+
+    private static List<string> ManifestsOf(IEnumerable<StaticPod> pods) => [.. pods.Select(pod => pod.Manifest.Path)];
+
+    /// <summary>Without a busy port, the old pod is still stopping.</summary>
+    private sealed record Obstacle(StaticPod Pod, ListeningPort? BusyPort);
+
+    /// <summary>A static pod as containerd sees it.</summary>
     private sealed record Sandbox(string Id, string Name, string Uid, bool IsReady)
     {
         /// <summary>Static pods request processor time but have no limits.</summary>
         public string Slice => $"kubepods-burstable-pod{Uid.Replace('-', '_')}.slice";
-    }
-}
 
-public sealed record ListeningPort(int Port, string Holder)
-{
-    private static readonly Regex FirstUser = new("""^users:\(\("(?<name>.*?)",pid=(?<pid>\d+)""");
-
-    /// <summary>The holder for people, as in "socat (pid 4711)".</summary>
-    internal string Process => FirstUser.Match(Holder) is { Success: true, Groups: var user }
-        ? $"{ErrorLines.Clean(user["name"].Value)} (pid {user["pid"].Value})"
-        : Holder;
-
-    /// <summary>Reads the output of `ss -Hltnp`.</summary>
-    public static ListeningPort? Find(string ssOutput, IReadOnlyList<int> ports) => FindAll(ssOutput, ports).FirstOrDefault();
-
-    internal static IEnumerable<ListeningPort> FindAll(string ssOutput, IReadOnlyList<int> ports)
-    {
-        foreach (var line in ssOutput.Split('\n', StringSplitOptions.RemoveEmptyEntries))
+        public static async Task<List<Sandbox>> ListAsync(INode node, CancellationToken cancellationToken)
         {
-            // The name of a process may contain spaces.
-            var columns = line.Split(' ', 6, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-            if (columns.Length >= 4 && int.TryParse(columns[3][(columns[3].LastIndexOf(':') + 1)..], out var port) && ports.Contains(port))
-                yield return new(port, columns.Length > 5 ? columns[5] : "a process that ss does not name");
+            var output = await node.MustRunAsync(cancellationToken, "crictl", "pods", "--label", StaticPod.Label, "-o", "json");
+            var items = JsonNode.Parse(output)?["items"]?.AsArray() ?? [];
+            return [.. items.Select(item => Parse(item!))];
+        }
+
+        public bool IsOf(StaticPod pod, INode node) => Name == $"{pod.Name}-{node.Name}";
+
+        private static Sandbox Parse(JsonNode item)
+        {
+            var metadata = item["metadata"]!;
+            return new($"{item["id"]}", $"{metadata["name"]}", $"{metadata["uid"]}", IsReady: $"{item["state"]}" == "SANDBOX_READY");
         }
     }
 }

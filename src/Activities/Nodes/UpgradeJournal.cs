@@ -11,14 +11,14 @@ namespace Masterplan.Activities.Nodes;
 internal static class UpgradeJournal
 {
     public static UpgradeRecord? FindUpgrade(this ClusterScope scope) =>
-        scope.Preview?.Upgrade ?? scope.Service<UpgradeClaims>().Find(scope.Cluster);
+        scope.Preview?.Upgrade ?? scope.Service<UpgradeRecords>().Find(scope.Cluster);
 
     public static void Save(this ClusterScope scope, UpgradeRecord record)
     {
         if (scope.Preview is { } preview)
             preview.Upgrade = record;
         else
-            scope.Service<UpgradeClaims>().Save(scope.Cluster, record);
+            scope.Service<UpgradeRecords>().Save(scope.Cluster, record);
     }
 
     /// <summary>The plan's own may be that of the spec's text.</summary>
@@ -64,29 +64,29 @@ internal static class UpgradeJournal
     /// </summary>
     public static async Task<bool> NoteChangeAsync(ClusterScope scope, string node, KubernetesVersion version)
     {
-        var record = scope.FindUpgrade();
-        if (record is { Phase: UpgradePhase.RollingBack or UpgradePhase.RolledBack }
-            && record.Lower == version)
+        if (scope.IsRollbackTo(version))
             return true;
 
-        if (record is not { Phase: UpgradePhase.Upgrading } || record.Higher != version)
-        {
-            var current = await scope.ClusterVersionAsync();
-            if (version <= current)
-                return false;
-
-            await CancelSoakAsync(scope);
-            record = Begun(scope, record, current, version);
-            scope.Save(record);
-        }
+        var record = await BeginAsync(scope, version);
+        if (record is null)
+            return false;
 
         var build = ProgramBuild.Of(version, version);
         var keys = StaticPods.ControlPlane.Select(program => UpgradeRecord.KeyOf(node, program));
         if (keys.Any(key => record.Builds.GetValueOrDefault(key, build) != build))
             scope.Save(record.With(node, StaticPods.ControlPlane, build));
-
         return false;
     }
+
+    /// <summary>Precedes a newer version of single programs. Otherwise, the master's next configuration would undo it.</summary>
+    public static async Task NoteProgramsAsync(ClusterScope scope, string master, IEnumerable<string> programs, KubernetesVersion version)
+    {
+        if (await BeginAsync(scope, version) is { } record)
+            scope.Save(record.With(master, programs, ProgramBuild.Of(version, version)));
+    }
+
+    public static bool IsRollbackTo(this ClusterScope scope, KubernetesVersion version) =>
+        scope.FindUpgrade() is { Phase: UpgradePhase.RollingBack or UpgradePhase.RolledBack } record && record.Lower == version;
 
     public static async Task NoteEndAsync(ClusterScope scope, KubernetesVersion version)
     {
@@ -111,6 +111,23 @@ internal static class UpgradeJournal
         if (await runs.FindSoakingAsync(scope.Cluster, scope.CancellationToken) is { } soaking
             && soaking != scope.Run)
             await runs.CancelAsync(soaking, scope.CancellationToken);
+    }
+
+    /// <summary>The record of the upgrade to this version. Null if the version is not newer than the cluster's.</summary>
+    private static async Task<UpgradeRecord?> BeginAsync(ClusterScope scope, KubernetesVersion version)
+    {
+        var earlier = scope.FindUpgrade();
+        if (earlier is { Phase: UpgradePhase.Upgrading } && earlier.Higher == version)
+            return earlier;
+
+        var current = await scope.ClusterVersionAsync();
+        if (version <= current)
+            return null;
+
+        await CancelSoakAsync(scope);
+        var record = Begun(scope, earlier, current, version);
+        await scope.StoreAsync(RecordChanges.Start(Subjects.Upgrade, record.To), () => scope.Save(record));
+        return record;
     }
 
     /// <summary>The masters that come later keep the control plane that they have.</summary>

@@ -1,8 +1,8 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Nodes.FirstContact;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
@@ -12,6 +12,7 @@ namespace Masterplan.Activities.Nodes;
 [Activity("Masterplan", "Nodes", "Waits until a node has booted, accepts commands and has unpacked its "
     + "binaries. A new machine that never answers takes the port Silent, so that it can be replaced.", DisplayName = "Wait for node")]
 [FlowNode(nameof(Answered), Silent, StepVerdict.Done)]
+[Needs(Need.Machine)]
 public sealed class WaitForNode : NodeActivity, IPreviewed, IGivesVerdict
 {
     private const string Silent = "Silent";
@@ -29,6 +30,7 @@ public sealed class WaitForNode : NodeActivity, IPreviewed, IGivesVerdict
     {
         Outputs = [nameof(Answered)],
         ReadBy = [WorkflowIds.FirstMaster],
+        IsAskedAgain = true,
     };
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
@@ -59,10 +61,34 @@ public sealed class WaitForNode : NodeActivity, IPreviewed, IGivesVerdict
     }
 
     /// <summary>A new machine downloads its binaries itself, unless the mirror asks for a password.</summary>
-    async Task IPreviewed.PreviewAsync(ClusterScope scope)
+    Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
-        var name = NodeOf(scope);
         scope.Context.Set(Answered, true);
+        return ListDownloadsAsync(scope, NodeOf(scope));
+    }
+
+    /// <summary>For a step that needs a new machine, and has no way to replace a silent one.</summary>
+    internal static async Task<Progress> WaitForBootAsync(ClusterScope scope, string name)
+    {
+        if (scope.Preview is not null)
+        {
+            await ListDownloadsAsync(scope, name);
+            return Progress.Done;
+        }
+
+        try
+        {
+            await using var node = await scope.OpenAsync(name);
+            return await WaitForBinariesAsync(scope, node, await UnpackingAsync(scope, node));
+        }
+        catch (NodeException booting) when (booting.IsTransient || booting.IsKeyRefused)
+        {
+            return Progress.NotYet(booting.Message);
+        }
+    }
+
+    private static async Task ListDownloadsAsync(ClusterScope scope, string name)
+    {
         await using var node = await scope.OpenAsync(name);
         var lacksBinaries = scope.IsAssumed(name)
             ? scope.MirrorLogin() is not null
@@ -89,13 +115,20 @@ public sealed class WaitForNode : NodeActivity, IPreviewed, IGivesVerdict
             scope.Context.SetProperty(TriedProperty, true);
         }
 
+        var binaries = await WaitForBinariesAsync(scope, node, state);
+        if (binaries.IsDone)
+            scope.Context.Set(Answered, true);
+        return binaries;
+    }
+
+    private static async Task<Progress> WaitForBinariesAsync(ClusterScope scope, INode node, string state)
+    {
         if (await LacksBinariesAsync(scope, node, state))
             state = await DownloadAsync(scope, node);
         if (state is not ("active" or "inactive"))
             return Progress.NotYet($"Node '{node.Name}' answers; its binaries are not unpacked yet ({state})");
         if ((await scope.NodeAsync(node.Name)).ConfiguredAt is null)
             await TemplateTrial.EndAsync(scope, scope.Plan.Node(node.Name));
-        scope.Context.Set(Answered, true);
         return Progress.Done;
     }
 

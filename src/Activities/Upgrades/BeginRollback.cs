@@ -46,9 +46,13 @@ public sealed class BeginRollback : ClusterActivity, IPreviewed
         var nodes = await NodeSurvey.BuiltAsync(scope);
         var failed = rollback.ChangesNodes ? await FailedWorkersAsync(scope, nodes) : [];
         var due = rollback.ChangesNodes ? await DueAsync(scope, nodes, failed, rollback.Target) : [];
-        scope.Save(await PinAsync(scope, nodes, rollback));
-        if (scope.Preview is null)
-            await scope.Registry.SetVersionAsync(scope.Cluster, rollback.Target, scope.CancellationToken);
+        var record = await PinAsync(scope, nodes, rollback);
+        await scope.StoreAsync(RecordChanges.Start(Subjects.Rollback, $"{rollback.Target}"), async () =>
+        {
+            scope.Save(record);
+            if (scope.Preview is null)
+                await scope.Registry.SetVersionAsync(scope.Cluster, rollback.Target, scope.CancellationToken);
+        });
 
         var names = nodes.Where(node => due.ContainsKey(node.Name)).ToLookup(node => node.Role, node => node.Name);
         scope.Context.Set(Masters, names[NodeRole.Master].ToList());

@@ -1,6 +1,8 @@
+using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Upgrades;
@@ -27,14 +29,17 @@ public sealed class BeginSoak : ClusterActivity, IPreviewed
     {
         var cluster = (await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken))!;
         var (version, earlier) = (scope.Context.Get(TargetVersion) ?? "", scope.FindUpgrade());
-        if (SoakRules.Check(cluster, earlier, version, scope.Context.Get(Duration) ?? "").ToList() is { Count: > 0 } faults)
+        var current = KubernetesVersion.Parse(cluster.Version);
+        var ofVersion = UpgradeRules.Check(current, version, kubelets: new Dictionary<string, KubernetesVersion>());
+        var faults = ofVersion.Concat(SoakRules.Check(cluster, earlier, version, scope.Context.Get(Duration) ?? "")).ToList();
+        if (faults.Count > 0)
             throw new ConfigurationException($"The soak of cluster '{scope.Cluster}'", faults);
         await UpgradeJournal.CancelSoakAsync(scope);
         var record = new UpgradeRecord(UpgradePhase.Soaking, cluster.Version, version, scope.Clock.GetUtcNow());
         record = earlier is { Phase: UpgradePhase.Soaking }
             ? record with { Builds = earlier.BuildsOf(scope.Plan), Baseline = earlier.Baseline }
             : record with { Baseline = scope.Context.Get(Health) ?? "" };
-        scope.Save(record);
+        await scope.StoreAsync(RecordChanges.Start(Subjects.Soak, version), () => scope.Save(record));
         scope.Context.Set(Baseline, record.Baseline);
         return Progress.Done;
     }

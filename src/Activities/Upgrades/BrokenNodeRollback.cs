@@ -16,17 +16,34 @@ internal sealed class BrokenNodeRollback(ClusterScope scope, string name, Kubern
 {
     private static readonly TimeSpan UntilSkipped = TimeSpan.FromMinutes(10);
 
-    private bool IsRollbackOfWorker =>
-        scope.Plan.Node(name).Role == NodeRole.Worker
-        && scope.FindUpgrade() is { Phase: UpgradePhase.RollingBack } rollback
-        && rollback.Lower == version;
+    private bool IsRollbackOfWorker
+    {
+        get
+        {
+            if (scope.Plan.Node(name).Role != NodeRole.Worker)
+                return false;
+
+            var upgrade = scope.FindUpgrade();
+            return upgrade?.Phase == UpgradePhase.RollingBack && upgrade.Lower == version;
+        }
+    }
+
+    private StepTimer NotReady => new(scope.Context, "NotReadySince");
 
     private Progress Starting => Progress.NotYet($"The kubelet {version} of '{name}' is starting");
 
-    public async Task<bool> AppliesAsync(bool isKubeletDue, bool isBack) =>
-        (isKubeletDue ? isBack : IsRollbackOfWorker) && await IsNotReadyAsync();
+    public async Task<bool> AppliesAsync(bool isKubeletDue, bool isBack)
+    {
+        var isRollback = isKubeletDue ? isBack : IsRollbackOfWorker;
+        if (isRollback && await IsNotReadyAsync())
+            return true;
 
-    public async Task<Progress?> AdvanceAsync(INode node, NodeConfiguration desired, bool isKubeletDue)
+        // A node that fails again later in this step gets the full time again.
+        NotReady.Reset();
+        return false;
+    }
+
+    public async Task<Progress> AdvanceAsync(INode node, NodeConfiguration desired, bool isKubeletDue)
     {
         var driver = new NodeDriver(scope, node, desired);
         if (isKubeletDue)
@@ -39,7 +56,7 @@ internal sealed class BrokenNodeRollback(ClusterScope scope, string name, Kubern
             return Starting;
 
         await scope.RestartAsync(node, await node.StoppedAsync([NodeUnits.Kubelet], scope.CancellationToken));
-        if (DurableActivity.TimeSinceFirst(scope.Context, "NotReadySince") < UntilSkipped)
+        if (NotReady.Measure() < UntilSkipped)
             return Starting;
 
         await driver.LeaveManifestsAsync();
@@ -58,10 +75,15 @@ internal sealed class BrokenNodeRollback(ClusterScope scope, string name, Kubern
         return true;
     }
 
-    private async Task<bool> IsNotReadyAsync() =>
-        await scope.FindApiServerAsync() is { } api
-        && await api.NodeAsync(name, scope.CancellationToken) is { } node
-        && !node.IsReady();
+    private async Task<bool> IsNotReadyAsync()
+    {
+        var api = await scope.FindApiServerAsync();
+        if (api is null)
+            return false;
+
+        var node = await api.NodeAsync(name, scope.CancellationToken);
+        return node is not null && !node.IsReady();
+    }
 
     private async Task<bool> AnswersAsync()
     {

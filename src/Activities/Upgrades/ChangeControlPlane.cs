@@ -1,10 +1,10 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Driver;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
@@ -28,18 +28,28 @@ public sealed class ChangeControlPlane : ClusterActivity, IPreviewed, IOnlyChang
         var begun = masters.FindAll(master =>
             programs.TrueForAll(program => record.Builds.GetValueOrDefault(UpgradeRecord.KeyOf(master, program)) == build));
         // A master without its manifests must get them, even while another one keeps the step waiting.
-        var waits = new List<Progress?>();
+        var results = new List<Progress>();
         foreach (var master in begun)
-            waits.Add(await AdvanceAsync(scope, master, programs, build));
-        if (waits.Find(wait => wait is not null) is { } waiting)
-            return waiting;
-        if (await NextAsync(scope, [.. masters.Except(begun)]) is not { } next)
+            results.Add(await AdvanceAsync(scope, master, programs, build));
+        if (!results.TrueForAll(result => result.IsDone))
+            return results.First(result => !result.IsDone);
+
+        var next = await NextAsync(scope, [.. masters.Except(begun)]);
+        if (next is null)
             return Progress.Done;
 
-        if (await scope.TakeLockAsync(scope.Run, $"changing the control plane to {build}") is var holding && holding.Owner != scope.Run)
+        var holding = await scope.TakeLockAsync(scope.Run, $"changing the control plane to {build}");
+        if (holding.Owner != scope.Run)
             return Progress.NotYet($"Run '{holding.Owner}' holds the disruption lock, for {holding.Purpose}");
-        if (programs.Contains(StaticPods.ApiServer) && await scope.Interlock.ObstacleAsync(scope, next, Stakes.ApiServer) is { } needed)
-            return needed;
+
+        if (programs.Contains(StaticPods.ApiServer))
+        {
+            var permission = await scope.Interlock.AskAsync(scope, next, Stakes.ApiServer);
+            if (!permission.IsDone)
+                return permission;
+        }
+
+        await scope.Interlock.CheckSkewAsync(scope, next, programs, record.Lower);
         scope.Save(record.With(next, programs, build));
         return Progress.NotYet($"Node '{next}' gets {string.Join(" and ", programs)} {build}", TimeSpan.Zero);
     }
@@ -50,6 +60,7 @@ public sealed class ChangeControlPlane : ClusterActivity, IPreviewed, IOnlyChang
         foreach (var master in (await NodeSurvey.BuiltAsync(scope)).Where(node => node.Role == NodeRole.Master))
         {
             var (record, build) = AimOf(scope);
+            await scope.Interlock.CheckSkewAsync(scope, master.Name, programs, record.Lower);
             scope.Save(record.With(master.Name, programs, build));
             await using var node = await scope.OpenAsync(master.Name);
             var desired = await DesiredAsync(scope, master.Name, programs);
@@ -77,23 +88,28 @@ public sealed class ChangeControlPlane : ClusterActivity, IPreviewed, IOnlyChang
         return masters.Count > 0 ? masters[0] : null;
     }
 
-    /// <summary>Null once the programs run.</summary>
-    private static async Task<Progress?> AdvanceAsync(ClusterScope scope, string master, List<string> programs, ProgramBuild build)
+    private static async Task<Progress> AdvanceAsync(ClusterScope scope, string master, List<string> programs, ProgramBuild build)
     {
         await using var node = await scope.OpenAsync(master);
         await OutdatedRecords.AdoptKeysAsync(scope, node);
         var desired = await DesiredAsync(scope, master, programs);
-        if (await new NodeDriver(scope, node, desired).ReplaceAsync(desired.StaticPods) is { } changing)
-            return changing;
-        var starting = await scope.WaitForApiServerAsync(master);
+        var replacement = await new NodeDriver(scope, node, desired).ReplaceAsync(desired.StaticPods);
+        if (!replacement.IsDone)
+            return replacement;
+
+        var apiServer = await scope.WaitForApiServerAsync(master);
         if (programs.Contains(StaticPods.ApiServer))
-            return starting;
+            return apiServer;
+
         // A rollback reaches a broken API server only after its controllers.
-        if (starting is not null && scope.FindUpgrade()!.Phase == UpgradePhase.RollingBack)
-            return null;
-        return await new StartingParts(scope, node).OfMirrorsAsync(desired) is { } symptom
-            ? Progress.NotYet($"On '{master}', {symptom.Cause} with {build}")
-            : null;
+        if (!apiServer.IsDone && scope.FindUpgrade()!.Phase == UpgradePhase.RollingBack)
+            return Progress.Done;
+
+        var symptom = await new StartingParts(scope, node).OfMirrorsAsync(desired);
+        if (symptom is not null)
+            return Progress.NotYet($"On '{master}', {symptom.Cause} with {build}");
+
+        return Progress.Done;
     }
 
     private static async Task<NodeConfiguration> DesiredAsync(ClusterScope scope, string master, List<string> programs)

@@ -34,7 +34,7 @@ internal static class EmulationFlags
             $"The control plane would stay at {flag.Value}, behind kubelets of {target}. Remove the flag first.");
 
     /// <summary>Refuses a spec that changes them before the upgrade is completed or rolled back.</summary>
-    public static void Check(ClusterSpec next, ClusterRow? known, UpgradeClaims upgrades)
+    public static void Check(ClusterSpec next, ClusterRow? known, UpgradeRecords upgrades)
     {
         if (!Of(next).Any() || known?.ReadSpec().LastKnown is not { } current)
             return;

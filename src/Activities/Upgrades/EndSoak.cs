@@ -1,7 +1,7 @@
 using Masterplan.Activities.Approvals;
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 

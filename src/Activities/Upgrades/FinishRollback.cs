@@ -9,7 +9,7 @@ using Masterplan.Activities.Steps;
 namespace Masterplan.Activities.Upgrades;
 
 [Activity("Masterplan", "Upgrades", "Records that the whole cluster has the older version again.", DisplayName = "Record rollback")]
-public sealed class FinishRollback : ClusterActivity, IUnplanned
+public sealed class FinishRollback : ClusterActivity, IPreviewed
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
@@ -32,8 +32,17 @@ public sealed class FinishRollback : ClusterActivity, IUnplanned
         if (left.Count > 0)
             throw new ConfigurationException($"The rollback of cluster '{scope.Cluster}'", "", "Steps were skipped, so parts of "
                 + $"{string.Join(", ", left)} do not have {record.From}. Cancel this run, and repeat the rollback.");
-        scope.Save(new(UpgradePhase.RolledBack, record.From, record.To, scope.Clock.GetUtcNow()));
+        await StoreAsync(scope, record);
         return Progress.Done;
+    }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) =>
+        scope.FindUpgrade() is { Phase: UpgradePhase.RollingBack } record ? StoreAsync(scope, record) : Task.CompletedTask;
+
+    private static Task StoreAsync(ClusterScope scope, UpgradeRecord record)
+    {
+        var ended = new UpgradeRecord(UpgradePhase.RolledBack, record.From, record.To, scope.Clock.GetUtcNow());
+        return scope.StoreAsync(RecordChanges.End(Subjects.Rollback, record.From), () => scope.Save(ended));
     }
 
     /// <summary>The repair of such a worker takes it back.</summary>

@@ -17,7 +17,7 @@ public sealed class PrepareNodes : ClusterActivity, IPreviewed
     public Input<string> TargetVersion { get; set; } = default!;
 
     protected override Task<Progress> AttemptAsync(ClusterScope scope) =>
-        PrepareAsync(scope, scope.Plan.AllNodes, scope.Context.Get(TargetVersion) ?? "");
+        PrepareAsync(scope, scope.Plan.AllNodes, $"{VersionInput.Read(scope, TargetVersion)}");
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
@@ -25,21 +25,29 @@ public sealed class PrepareNodes : ClusterActivity, IPreviewed
         ClusterScope scope, IEnumerable<PlannedNode> nodes, string targetVersion)
     {
         var version = KubernetesVersion.Parse(targetVersion);
-        var kubelet = await UnitChange.KubeletAsync(scope, version);
+
+        // The checksum is pinned once, before the nodes ask for it at the same time.
+        await UnitChange.KubeletAsync(scope, version);
         return await scope.OnEachAsync(nodes, async node =>
         {
-            var configuration = await scope.ConfigurationAsync(node.Name, version);
-            foreach (var pod in configuration.StaticPods)
-            {
-                // During a soak, the control plane does not follow the node's version.
-                var isControlPlane = StaticPods.ControlPlane.Contains(pod.Name);
-                var image = isControlPlane ? Images.Component(pod.Name, version) : pod.Image;
-                await node.PullAsync(image, scope.CancellationToken);
-            }
-
-            if (await scope.VersionAsync(node.Name) != version)
-                await NodeBinaries.FetchAsync(scope, node, kubelet);
+            await DownloadAsync(scope, node, version);
             return null;
         });
+    }
+
+    internal static async Task DownloadAsync(ClusterScope scope, INode node, KubernetesVersion version)
+    {
+        var kubelet = await UnitChange.KubeletAsync(scope, version);
+        var configuration = await scope.ConfigurationAsync(node.Name, version);
+        foreach (var pod in configuration.StaticPods)
+        {
+            // During a soak, the control plane does not follow the node's version.
+            var isControlPlane = StaticPods.ControlPlane.Contains(pod.Name);
+            var image = isControlPlane ? Images.Component(pod.Name, version) : pod.Image;
+            await node.PullAsync(image, scope.CancellationToken);
+        }
+
+        if (await scope.VersionAsync(node.Name) != version)
+            await NodeBinaries.FetchAsync(scope, node, kubelet);
     }
 }

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Interlocks;
 using Masterplan.Activities.Lifecycle.Settings;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;
@@ -67,9 +68,6 @@ public sealed class UpgradePreflight : ClusterActivity, IPreviewed, ISafeguard
 /// <summary>Follows the version skew policy of Kubernetes.</summary>
 public static class UpgradeRules
 {
-    /// <summary>Minor versions that a kubelet may be older than the API server.</summary>
-    private const int KubeletSkew = 3;
-
     public static IEnumerable<ConfigurationFault> Check(
         KubernetesVersion current, string target, IReadOnlyDictionary<string, KubernetesVersion> kubelets)
     {
@@ -116,8 +114,8 @@ public static class UpgradeRules
     {
         if (version > wanted)
             return $"Its kubelet {version} is newer than {wanted}.";
-        if (wanted.Minor - version.Minor > KubeletSkew)
-            return $"Its kubelet {version} is more than {KubeletSkew} minors older than {wanted}; bring it up first.";
+        if (wanted.Minor - version.Minor > VersionSkew.OfNodes)
+            return $"Its kubelet {version} is more than {VersionSkew.OfNodes} minors older than {wanted}; bring it up first.";
 
         return null;
     }

@@ -11,6 +11,9 @@ public sealed class BlockStorageApi(ExoscaleRequests requests)
     public Task<Volume> GetAsync(Guid id, CancellationToken cancellationToken = default) =>
         requests.GetAsync<Volume>(Path(id), cancellationToken);
 
+    public Task<Volume?> FindAsync(Guid id, CancellationToken cancellationToken = default) =>
+        requests.FindAsync<Volume>(Path(id), cancellationToken);
+
     /// <summary>The size is in GiB, and at least that of the snapshot. The name has at most 255 characters and need not be
     /// unique.</summary>
     public Task<Operation> CreateAsync(string name, int size, Guid? snapshotId = null, CancellationToken cancellationToken = default) =>
@@ -39,6 +42,9 @@ public sealed class BlockStorageApi(ExoscaleRequests requests)
     public async Task<IReadOnlyList<VolumeSnapshot>> ListSnapshotsAsync(CancellationToken cancellationToken = default) =>
         (await requests.GetAsync<Snapshots>("block-storage-snapshot", cancellationToken)).BlockStorageSnapshots ?? [];
 
+    public Task<VolumeSnapshot?> FindSnapshotAsync(Guid id, CancellationToken cancellationToken = default) =>
+        requests.FindAsync<VolumeSnapshot>($"block-storage-snapshot/{id}", cancellationToken);
+
     public Task<Operation> CreateSnapshotAsync(Guid id, string name, CancellationToken cancellationToken = default) =>
         requests.PostAsync($"{Path(id)}:create-snapshot", new { Name = name }, cancellationToken);
 
@@ -55,7 +61,14 @@ public sealed class BlockStorageApi(ExoscaleRequests requests)
 
 /// <summary>The size is in GiB.</summary>
 public sealed record Volume(Guid Id = default, string Name = "", long Size = 0, VolumeState State = default, ResourceRef? Instance = null,
-    DateTimeOffset? CreatedAt = null);
+    DateTimeOffset? CreatedAt = null)
+{
+    /// <summary>The API omits an empty list.</summary>
+    public IReadOnlyList<ResourceRef>? BlockStorageSnapshots { get; init; }
+
+    [JsonIgnore]
+    public IEnumerable<Guid> SnapshotIds => (BlockStorageSnapshots ?? []).Select(snapshot => snapshot.Id);
+}
 
 public enum VolumeState
 {

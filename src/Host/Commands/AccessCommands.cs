@@ -1,9 +1,9 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
-using Masterplan.Host.Api;
-using Masterplan.Host.Exports;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Json;
+using Masterplan.Server.Api;
+using Masterplan.Server.Exports;
 
 namespace Masterplan.Host.Commands;
 

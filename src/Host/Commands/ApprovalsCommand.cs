@@ -1,6 +1,6 @@
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Approvals;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Approvals;
+using Masterplan.Operations.Setup;
+using Masterplan.Server.Api;
 
 namespace Masterplan.Host.Commands;
 

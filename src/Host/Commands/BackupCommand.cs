@@ -2,11 +2,11 @@ using Masterplan.Activities.Backups;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Steps;
 using Masterplan.Activities.Undeletion;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Backups;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Backups;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Setup;
+using Masterplan.Server.Api;
 
 namespace Masterplan.Host.Commands;
 

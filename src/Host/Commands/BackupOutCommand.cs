@@ -1,9 +1,9 @@
 using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Backups;
-using Masterplan.Host.Clusters.Leaving;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Backups;
+using Masterplan.Operations.Clusters.Leaving;
+using Masterplan.Operations.Setup;
+using Masterplan.Server.Api;
 
 namespace Masterplan.Host.Commands;
 

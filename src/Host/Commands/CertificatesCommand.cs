@@ -1,7 +1,7 @@
-using Masterplan.Host.Clusters.Certificates;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Status;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Certificates;
+using Masterplan.Operations.Monitoring.Status;
+using Masterplan.Operations.Setup;
 
 namespace Masterplan.Host.Commands;
 

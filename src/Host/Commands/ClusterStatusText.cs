@@ -1,7 +1,7 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Clusters.Status;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Monitoring.Status;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Setup;
 
 namespace Masterplan.Host.Commands;
 

@@ -1,11 +1,11 @@
 using System.CommandLine.Parsing;
 using System.Text.RegularExpressions;
+using Masterplan.Operations.Setup;
 
-namespace Masterplan.Host.Setup;
+namespace Masterplan.Host.Commands;
 
-/// <summary>Makes the commands in a message ready to paste. Messages say <c>`masterplan status`</c> or <c>Next: masterplan status</c>,
-/// because they are stored and sent to other machines. Only the process that shows one knows how it was called.</summary>
-internal sealed partial class Hints(CalledName name, Lazy<ParseResult> call)
+/// <summary>Gives the commands in a message the name and the options with which this process was called.</summary>
+internal sealed partial class CommandHints(CalledName name, Lazy<ParseResult> call) : Hints
 {
     private const string Data = "--data";
     private const string Server = "--server";
@@ -14,14 +14,7 @@ internal sealed partial class Hints(CalledName name, Lazy<ParseResult> call)
     /// <summary>Hints name these commands for somebody on the server's machine.</summary>
     private static readonly string[] OnTheServer = ["serve", "rehearsal", "keys"];
 
-    /// <summary>Null where the host is part of another program, which prints messages as they are.</summary>
-    public static Hints? Current { get; set; }
-
-    public static string Apply(string text) => Current?.Rewrite(text) ?? text;
-
-    public static bool MayBeIn(string text) => text.Contains("masterplan ", StringComparison.Ordinal);
-
-    public string Rewrite(string text) => MayBeIn(text) ? Hint().Replace(text, Rewrite) : text;
+    public override string Rewrite(string text) => MayBeIn(text) ? Hint().Replace(text, Rewrite) : text;
 
     private string Rewrite(Match hint)
     {

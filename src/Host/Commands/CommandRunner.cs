@@ -1,6 +1,6 @@
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Commands.Help;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 
 namespace Masterplan.Host.Commands;
 

@@ -1,6 +1,6 @@
 using System.CommandLine.Completions;
 using System.CommandLine.Parsing;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsal.Processes;
 using Masterplan.Runtime.Json;

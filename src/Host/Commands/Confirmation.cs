@@ -1,9 +1,9 @@
 using Masterplan.Activities.Scopes;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Bootstrap;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Plans;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Bootstrap;
+using Masterplan.Operations.Plans;
+using Masterplan.Operations.Setup;
+using Masterplan.Server.Api;
 
 namespace Masterplan.Host.Commands;
 
@@ -36,17 +36,24 @@ internal sealed class Confirmation(HostClient host, ParseResult parsed, Operatio
     private async Task<IReadOnlyList<string>> PlanAsync(CancellationToken cancellationToken)
     {
         host.Patience += RunPreviews.Patience;
+        if (await DryRunAsync(cancellationToken) is not { } plan)
+            return ["The server is too old to show the plan."];
+
+        Accepted = RunPreview.ConsentTo(plan);
+        var title = $"Plan of the {operation.Command} of cluster '{Cluster}'{CloudName.Suffix(plan.Cloud)}.";
+        return [title, .. PlanText.Lines(plan, parsed.GetValue(CommonOptions.Verbose))];
+    }
+
+    /// <summary>Null if the server is too old.</summary>
+    private async Task<RunPreview?> DryRunAsync(CancellationToken cancellationToken)
+    {
         try
         {
-            var path = parsed.ClusterPath($"/dry-run/{operation.Id}");
-            var plan = await host.PostAsync<RunPreview>(path, input.ToRequest(), cancellationToken);
-            Accepted = LossConsent.Of(plan.Losses);
-            var title = $"Plan of the {operation.Command} of cluster '{Cluster}'{CloudName.Suffix(plan.Cloud)}.";
-            return [title, .. PlanText.Lines(plan, parsed.GetValue(CommonOptions.Verbose))];
+            return await host.PostAsync<RunPreview>(parsed.ClusterPath($"/dry-run/{operation.Id}"), input.ToRequest(), cancellationToken);
         }
         catch (CommandException exception) when (exception.IsUnknownRoute)
         {
-            return ["The server is too old to show the plan."];
+            return null;
         }
     }
 
@@ -69,7 +76,7 @@ internal sealed class Confirmation(HostClient host, ParseResult parsed, Operatio
         if (!MayAsk || IsUnderWay(known))
             return null;
         if (preview is not null)
-            Accepted = LossConsent.Of(preview.Losses);
+            Accepted = RunPreview.ConsentTo(preview);
         if (preview is { Losses.Count: > 0 })
             return new(preview.Losses);
 
@@ -94,14 +101,20 @@ internal sealed class Confirmation(HostClient host, ParseResult parsed, Operatio
     /// <summary>Asks again if more would be lost by the time of the answer. A newer backup may have been taken, for example.</summary>
     private async Task<bool> AcceptsLossesAsync(CancellationToken cancellationToken)
     {
-        IReadOnlyList<string> accepted = [];
-        while (await LossesAsync(cancellationToken) is var losses && losses.Except(accepted).Any())
+        var shown = new List<RunPreview>();
+        while (true)
         {
-            var question = new Question(losses) { Name = operation.Consent == Consent.LossesByName ? Cluster : null };
+            var plan = await DryRunAsync(cancellationToken) ?? await LossesOfOldServerAsync(cancellationToken);
+            var isShown = !plan.Losses.Except(shown.SelectMany(earlier => earlier.Losses)).Any();
+            if (isShown)
+                break;
+
+            var question = new Question(plan.Losses) { Name = operation.Consent == Consent.LossesByName ? Cluster : null };
             if (!await question.AskAsync(cancellationToken))
                 return false;
-            accepted = [.. accepted, .. losses];
-            Accepted = LossConsent.Of(accepted);
+
+            shown.Add(plan);
+            Accepted = RunPreview.ConsentTo(shown);
         }
 
         return true;
@@ -114,18 +127,18 @@ internal sealed class Confirmation(HostClient host, ParseResult parsed, Operatio
     private async Task<ClusterLine?> FindClusterAsync(CancellationToken cancellationToken) =>
         (await host.GetAsync<IReadOnlyList<ClusterLine>>("api/clusters", cancellationToken)).FirstOrDefault(known => known.Name == Cluster);
 
-    private async Task<IReadOnlyList<string>> LossesAsync(CancellationToken cancellationToken)
+    private async Task<RunPreview> LossesOfOldServerAsync(CancellationToken cancellationToken)
     {
         var given = operation.Inputs.Where(one => input.Values.ContainsKey(one.Name));
         var fields = given.Select(one => KeyValuePair.Create(one.Path, (string?)input.Text(one)));
         var query = QueryString.Create(fields).Add("workflow", operation.Id);
         try
         {
-            return await host.GetAsync<IReadOnlyList<string>>(parsed.ClusterPath($"/losses{query}"), cancellationToken);
+            return new(Cluster) { Losses = await host.GetAsync<string[]>(parsed.ClusterPath($"/losses{query}"), cancellationToken) };
         }
         catch (CommandException exception) when (exception.IsUnknownRoute)
         {
-            return [$"'{operation.Id}' deletes data of cluster '{Cluster}'. The server is too old to list them."];
+            return new(Cluster) { Losses = [$"'{operation.Id}' deletes data of cluster '{Cluster}'. The server is too old to list them."] };
         }
     }
 

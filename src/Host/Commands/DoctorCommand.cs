@@ -1,6 +1,6 @@
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Doctor;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Monitoring.Doctor;
+using Masterplan.Operations.Setup;
+using Masterplan.Server.Api;
 
 namespace Masterplan.Host.Commands;
 

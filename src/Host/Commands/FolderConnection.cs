@@ -2,14 +2,14 @@ using System.Net.Sockets;
 using Masterplan.Activities.Hooks;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Composition;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Runs.Reservations;
+using Masterplan.Operations.Setup;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Runs;
+using Masterplan.Server.Composition;
 
 namespace Masterplan.Host.Commands;
 

@@ -1,7 +1,7 @@
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Leaving;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Clusters.Leaving;
+using Masterplan.Operations.Setup;
+using Masterplan.Server.Api;
 
 namespace Masterplan.Host.Commands;
 

@@ -1,5 +1,5 @@
 using Masterplan.Host.Commands.Help;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 
 
 namespace Masterplan.Host.Commands;
@@ -17,7 +17,7 @@ internal sealed class HintWriter(TextWriter console, Func<bool> mayRewrite, bool
     {
         var call = new Lazy<ParseResult>(() => root.Parse(args));
         root.HelpName = CalledName.Current.ToString();
-        Hints.Current = new(CalledName.Current, call);
+        Hints.Current = new CommandHints(CalledName.Current, call);
         Console.SetOut(new HintWriter(Console.Out, () => !IsVerbatim(call.Value), !Console.IsOutputRedirected));
         Console.SetError(new HintWriter(Console.Error, () => true, !Console.IsErrorRedirected));
     }

@@ -2,12 +2,12 @@ using System.Net.Http.Headers;
 using System.Net.Http.Json;
 using System.Runtime.ExceptionServices;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Access;
-using Masterplan.Host.Api;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Setup;
 using Masterplan.Rehearsal.Processes;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Server.Api;
 
 namespace Masterplan.Host.Commands;
 

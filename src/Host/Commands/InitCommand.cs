@@ -1,7 +1,7 @@
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Bootstrap;
-using Masterplan.Host.Clusters.Doctor;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Clusters.Bootstrap;
+using Masterplan.Operations.Monitoring.Doctor;
+using Masterplan.Operations.Setup;
 
 namespace Masterplan.Host.Commands;
 

@@ -1,5 +1,5 @@
 using System.CommandLine.Parsing;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
 
 namespace Masterplan.Host.Commands;
 

@@ -1,5 +1,5 @@
-using Masterplan.Host.Api;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
+using Masterplan.Server.Api;
 using static Masterplan.Host.Commands.AccessCommands;
 
 namespace Masterplan.Host.Commands;
@@ -55,8 +55,11 @@ internal static class KeysCommand
 
     private static async Task RemoveAsync(HostClient host, ParseResult parsed, CancellationToken token)
     {
+        var left = await UsersCommand.CredentialsAsync(host, Path("keys", parsed), token);
         await host.DeleteAsync(Path("keys", parsed), token);
         Say($"The key '{parsed.GetValue(Name)}' was removed.");
+        foreach (var warning in left.Warnings())
+            Say(warning);
     }
 
     private static async Task ListAsync(HostClient host, ParseResult parsed, CancellationToken token)

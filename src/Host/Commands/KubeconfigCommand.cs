@@ -1,4 +1,4 @@
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 
 namespace Masterplan.Host.Commands;
 

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Nodes;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Monitoring.Nodes;
+using Masterplan.Operations.Setup;
 
 namespace Masterplan.Host.Commands;
 

@@ -1,8 +1,8 @@
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Api;
-using Masterplan.Host.Exports;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
+using Masterplan.Server.Api;
+using Masterplan.Server.Exports;
 
 namespace Masterplan.Host.Commands;
 

@@ -1,8 +1,8 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Nodes;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Monitoring.Nodes;
+using Masterplan.Operations.Setup;
 
 namespace Masterplan.Host.Commands;
 

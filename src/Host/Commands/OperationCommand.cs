@@ -1,6 +1,6 @@
 using System.CommandLine.Parsing;
-using Masterplan.Host.Clusters.Apply;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Apply;
 
 namespace Masterplan.Host.Commands;
 

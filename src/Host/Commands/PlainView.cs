@@ -1,6 +1,6 @@
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Authoring.State;
 
 namespace Masterplan.Host.Commands;

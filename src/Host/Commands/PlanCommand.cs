@@ -1,10 +1,10 @@
 using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Apply;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Plans;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Apply;
+using Masterplan.Operations.Plans;
+using Masterplan.Operations.Setup;
+using Masterplan.Server.Api;
 
 namespace Masterplan.Host.Commands;
 

@@ -1,8 +1,8 @@
 using System.Text.Encodings.Web;
-using Masterplan.Activities.Claims;
-using Masterplan.Host.Clusters.Incidents;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Setup;
+using Masterplan.Activities.Reservations;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Runs.Incidents;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Authoring.State;
 using Spectre.Console;
 
@@ -97,8 +97,9 @@ internal sealed class JsonView(StepTracker steps) : ProgressView
         webhook = summary.Webhook?.ToString().ToLowerInvariant(),
         incidents = summary.Incidents.Select(incident => new
         {
-            incident.Id, step = incident.DisplayName, incident.Message, remedy = IncidentRemedy.Of(incident, summary.Cluster),
-            remedies = IncidentRemedy.DataOf(incident, summary.Cluster, summary.Run),
+            incident.Id, step = incident.DisplayName, incident.Message,
+            remedy = RunRemedies.Of(incident, summary.FailedCluster ?? summary.Cluster),
+            remedies = RunRemedies.DataOf(incident, summary.FailedCluster ?? summary.Cluster, summary.Run),
             incident.ActivityType, incident.Subject, cause = IncidentRemedy.CauseOf(incident),
         }),
         warnings = summary.Warnings,

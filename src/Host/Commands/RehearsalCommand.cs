@@ -1,5 +1,5 @@
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 using Masterplan.Rehearsal;
 using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsal.Processes;

@@ -1,7 +1,7 @@
 using System.Text.Encodings.Web;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Selftest;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Clusters.Selftest;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Host.Commands;

@@ -1,8 +1,8 @@
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Plans;
-using Masterplan.Host.Elsa.Definitions.Files;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Plans;
+using Masterplan.Operations.Setup;
+using Masterplan.Server.Api;
+using Masterplan.Server.Elsa.Definitions.Files;
 
 namespace Masterplan.Host.Commands;
 
@@ -58,7 +58,7 @@ internal static class RunCommand
         return ResultsFile.Load(path, path, faults) ?? throw new ConfigurationException(RequestedResults.Subject, faults);
     }
 
-    private static Dictionary<string, string> ReadInputs(string[] pairs)
+    public static Dictionary<string, string> ReadInputs(string[] pairs)
     {
         var inputs = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
         var faults = new List<ConfigurationFault>();

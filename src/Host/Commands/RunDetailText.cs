@@ -1,7 +1,7 @@
-using Masterplan.Host.Clusters.Incidents;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Runs.Incidents;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Authoring.State;
 
 namespace Masterplan.Host.Commands;
@@ -14,13 +14,13 @@ internal static class RunDetailText
     {
         var run = detail.Run;
         var workflow = run.Workflow ?? run.Definition;
-        var subject = run.Cluster is null ? workflow : $"{workflow} of '{run.Cluster}'";
+        var subject = run.Cluster is null ? workflow : $"{workflow} of '{string.Join("', '", run.Clusters ?? [run.Cluster])}'";
         var cloud = CloudName.Suffix(run.Cloud);
         Console.WriteLine(Printable.Line($"run {run.Id}: {subject}, {run.StatusText}, started {run.StartedAt:u}{cloud}"));
         if (run.Delay is { } delay)
             Console.WriteLine(Printable.Line(delay));
         foreach (var step in detail.Steps)
-            Write(step, [.. detail.Open]);
+            Write(step.Node == run.Definition ? step with { Node = workflow } : step, [.. detail.Open]);
 
         foreach (var wait in detail.Queued)
             Console.WriteLine(wait);
@@ -46,7 +46,10 @@ internal static class RunDetailText
             Console.WriteLine(RunSummary.CancelAdvice(detail.Root ?? run.Id));
         }
         else if (detail.Open.Any())
-            Console.WriteLine($"{IncidentRemedy.Of(detail.Open, run.Cluster)} {IncidentRemedy.Closing(detail.Open)} {run.Id}");
+        {
+            var remedy = RunRemedies.Of(detail.Open, run.ClusterOf(detail.Open));
+            Console.WriteLine($"{remedy} {IncidentRemedy.Closing(detail.Open)} {run.Id}");
+        }
     }
 
     /// <summary>Of attempts in a row that failed for the same reason, only the first is kept, and the others are counted.</summary>

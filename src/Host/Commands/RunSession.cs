@@ -1,12 +1,12 @@
 using System.Net.ServerSentEvents;
 using System.Threading.Channels;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Runs.Reservations;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Authoring.State;
+using Masterplan.Server.Api;
 
 namespace Masterplan.Host.Commands;
 

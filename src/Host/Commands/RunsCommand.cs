@@ -1,8 +1,9 @@
 using System.CommandLine.Completions;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Setup;
+using Masterplan.Activities.Steps;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Setup;
+using Masterplan.Server.Api;
 
 namespace Masterplan.Host.Commands;
 
@@ -27,6 +28,8 @@ internal static class RunsCommand
     private static readonly Option<string> Until = CommonOptions.Of<string>("--until", "TIME", "Only runs that started before this time.");
     private static readonly Option<string> StartedBy = CommonOptions.Of<string>("--started-by", "NAME",
         "Only runs that this user, key or trigger started. 'schedule' selects all scheduled runs.");
+    private static readonly Option<string[]> Input = CommonOptions.Of<string[]>("--input", "NAME=VALUE",
+        "Corrects an input of your own workflow first. May be repeated.");
 
     public static Command Create()
     {
@@ -58,6 +61,8 @@ internal static class RunsCommand
     private static Command Steer(RunAction action)
     {
         var command = new Command(action.Name, action.Summary) { Id, CommonOptions.Verbose };
+        if (action == RunAction.Retry)
+            command.Add(Input);
         if (RunAction.All.FirstOrDefault(other => other.Variant?.Command == action.Name) is not { Variant.Flag: var name } variant)
             return command.WithRehearsal().Running((parsed, token) => SteerAsync(action, parsed, token));
 
@@ -68,13 +73,17 @@ internal static class RunsCommand
 
     private static async Task<int> SteerAsync(RunAction action, ParseResult parsed, CancellationToken cancellationToken)
     {
+        var inputs = RunCommand.ReadInputs(parsed.GetValue(Input) ?? []);
+        if (inputs.Count > 0 && action == RunAction.RetryLatest)
+            throw new ConfigurationException("The option --input", "", "It cannot be combined with --latest. Use one after the other.");
+
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Works, CloudNeed.Always, cancellationToken);
         var run = await ResolveAsync(host, parsed, cancellationToken);
         var detail = await host.GetAsync<RunDetail>($"api/runs/{run}", cancellationToken);
         if (host.Server is null && IsNeedless(action, detail.Run))
             await Console.Error.WriteLineAsync($"masterplan: there is nothing to {action.Verb} in run {run}.");
         else
-            await host.PostAsync<JsonObject>($"api/runs/{run}/{action.Name}", new { }, cancellationToken);
+            await host.PostAsync<JsonObject>($"api/runs/{run}/{action.Name}", new RetryRequest(inputs), cancellationToken);
         var cancelsWork = action.Verb == "cancel" && detail.Run is { IsOver: false, Incidents: 0 };
         if (cancelsWork && Operation.Find(detail.Run.Definition)?.CancelNotice is { } notice)
             await Console.Error.WriteLineAsync($"masterplan: {notice}");
@@ -124,7 +133,8 @@ internal static class RunsCommand
         else
             Output.PrintTable(["ID", "WORKFLOW", "CLUSTER", "STATUS", "STARTED", "TOOK", "CLOUD"], runs.Select(run => new[]
             {
-                run.Id[..Math.Min(ShortId, run.Id.Length)], run.Workflow ?? run.Definition, run.Cluster ?? "", run.StatusText,
+                run.Id[..Math.Min(ShortId, run.Id.Length)], run.Workflow ?? run.Definition,
+                string.Join(", ", run.Clusters ?? [run.Cluster ?? ""]), run.StatusText,
                 run.IsLate ? $"{run.StartedAt:MM-dd HH:mm} (late)" : $"{run.StartedAt:MM-dd HH:mm}",
                 run.FinishedAt is { } finished ? $"{(finished - run.StartedAt).TotalSeconds:0.0} s" : "",
                 CloudName.Label(run.Cloud),

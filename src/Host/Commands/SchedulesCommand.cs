@@ -1,9 +1,9 @@
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Plans;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Clusters.Schedules;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Plans;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Schedules;
+using Masterplan.Operations.Setup;
+using Masterplan.Server.Api;
 
 namespace Masterplan.Host.Commands;
 

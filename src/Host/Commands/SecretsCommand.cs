@@ -1,6 +1,6 @@
-using Masterplan.Host.Api;
-using Masterplan.Host.Exports;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
+using Masterplan.Server.Api;
+using Masterplan.Server.Exports;
 
 namespace Masterplan.Host.Commands;
 

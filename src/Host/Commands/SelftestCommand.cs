@@ -1,11 +1,11 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Selftest;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Bootstrap;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Clusters.Selftest;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Bootstrap;
+using Masterplan.Operations.Clusters.Selftest;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Setup;
 
 namespace Masterplan.Host.Commands;
 

@@ -1,8 +1,8 @@
 using System.Text.Encodings.Web;
 using Masterplan.Activities.Selftest;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Selftest;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Selftest;
+using Masterplan.Operations.Setup;
 using Spectre.Console;
 
 namespace Masterplan.Host.Commands;

@@ -1,8 +1,8 @@
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Access;
-using Masterplan.Host.Composition;
-using Masterplan.Host.Pages;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Setup;
+using Masterplan.Server.Composition;
+using Masterplan.Server.Pages;
 
 namespace Masterplan.Host.Commands;
 

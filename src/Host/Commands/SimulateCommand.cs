@@ -1,10 +1,10 @@
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Elsa.Definitions.Files;
-using Masterplan.Host.Setup;
-using Masterplan.Host.Simulation;
-using Masterplan.Host.Simulation.Aiming;
+using Masterplan.Operations.Setup;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Server.Elsa.Definitions.Files;
+using Masterplan.Simulator;
+using Masterplan.Simulator.Aiming;
 
 namespace Masterplan.Host.Commands;
 

@@ -1,9 +1,9 @@
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Elsa.Definitions;
-using Masterplan.Host.Setup;
-using Masterplan.Host.Simulation;
-using Masterplan.Host.Simulation.Aiming;
-using Masterplan.Host.Simulation.Events;
+using Masterplan.Operations.Setup;
+using Masterplan.Operations.Workflows;
+using Masterplan.Simulator;
+using Masterplan.Simulator.Aiming;
+using Masterplan.Simulator.Events;
 
 namespace Masterplan.Host.Commands;
 

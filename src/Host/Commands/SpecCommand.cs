@@ -1,8 +1,8 @@
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Bootstrap;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Clusters.Bootstrap;
+using Masterplan.Operations.Setup;
+using Masterplan.Server.Api;
 
 namespace Masterplan.Host.Commands;
 

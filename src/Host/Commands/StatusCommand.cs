@@ -1,9 +1,9 @@
 using System.CommandLine.Completions;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Clusters.Status;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Monitoring.Status;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Setup;
+using Masterplan.Server.Api;
 
 namespace Masterplan.Host.Commands;
 

@@ -1,5 +1,5 @@
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Runs;
+using Masterplan.Operations.Runs;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Authoring.Verdicts;
 
@@ -60,6 +60,8 @@ internal sealed class StepTracker(Func<string, string> nodeOf, string run, TimeP
                     Step = happened.DisplayName ?? happened.ActivityId ?? "",
                     StartedAt = happened.Timestamp,
                 };
+            if (Read(happened, Turn.NodeKey) is null && Read(happened, Turn.ClusterKey) is { } cluster)
+                step.Node = RunStep.PlaceOf(cluster, nodeOf(happened.InstanceId));
             return Apply(step, happened) ? step : null;
         }
     }
@@ -114,7 +116,7 @@ internal sealed class StepTracker(Func<string, string> nodeOf, string run, TimeP
 
 internal sealed class StepState
 {
-    public required string Node { get; init; }
+    public required string Node { get; set; }
 
     public required string Step { get; init; }
 

@@ -1,6 +1,6 @@
 using System.IO.Compression;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 
 namespace Masterplan.Host.Commands;
 

@@ -1,7 +1,7 @@
 using System.CommandLine.Completions;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Elsa.Definitions;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
+using Masterplan.Server.Elsa.Definitions;
 
 namespace Masterplan.Host.Commands;
 

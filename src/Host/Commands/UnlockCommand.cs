@@ -1,6 +1,6 @@
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Reboots;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Reboots;
+using Masterplan.Operations.Setup;
 
 namespace Masterplan.Host.Commands;
 

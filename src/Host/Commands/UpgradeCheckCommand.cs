@@ -1,6 +1,6 @@
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Upgrades;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Upgrades;
+using Masterplan.Operations.Setup;
 
 namespace Masterplan.Host.Commands;
 

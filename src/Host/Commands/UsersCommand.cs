@@ -1,6 +1,6 @@
-using Masterplan.Host.Access;
-using Masterplan.Host.Api;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Setup;
+using Masterplan.Server.Api;
 using static Masterplan.Host.Commands.AccessCommands;
 
 namespace Masterplan.Host.Commands;
@@ -20,7 +20,7 @@ internal static class UsersCommand
             .Asking(LimitAsync),
         new Command("password", "Set a user's password, read from standard input. Their sessions end.") { Name, CommonOptions.Server }
             .Asking(SetPasswordAsync),
-        new Command("remove", "Remove a user, and name their keys and kubeconfigs. Their sessions end.")
+        new Command("remove", "Remove a user, and name the credentials that they hold. Their sessions end.")
         {
             Name, CommonOptions.Server, RevokeKeys,
         }.Changing(RemoveAsync),
@@ -80,7 +80,7 @@ internal static class UsersCommand
         if (revokes)
             await RequireLimitsAsync(host, token);
 
-        var left = await CredentialsAsync(host, parsed, token);
+        var left = await CredentialsAsync(host, Path("users", parsed), token);
         await host.DeleteAsync(Path("users", parsed) + (revokes ? "?revokeKeys=true" : ""), token);
         Say($"The user '{parsed.GetValue(Name)}' was removed.");
         foreach (var key in left.Keys.Where(key => revokes || !key.IsExpired))
@@ -89,19 +89,19 @@ internal static class UsersCommand
             Say($"Their API key '{key.Name}' ({key.Role}) {fate}");
         }
 
-        foreach (var kubeconfig in left.Kubeconfigs)
-            Say(kubeconfig.Warning());
+        foreach (var warning in left.Warnings())
+            Say(warning);
     }
 
-    private static async Task<Credentials> CredentialsAsync(HostClient host, ParseResult parsed, CancellationToken token)
+    public static async Task<Credentials> CredentialsAsync(HostClient host, string holder, CancellationToken token)
     {
         try
         {
-            return await host.GetAsync<Credentials>($"{Path("users", parsed)}/credentials", token);
+            return await host.GetAsync<Credentials>($"{holder}/credentials", token);
         }
         catch (CommandException old) when (old.IsUnknownRoute)
         {
-            Say("The server is of an earlier release, and cannot name the user's keys and kubeconfigs.");
+            Say("The server is of an earlier release, and cannot name the credentials that still work.");
             return new([], []);
         }
     }

@@ -1,7 +1,7 @@
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Elsa.Definitions;
-using Masterplan.Host.Elsa.Definitions.Files;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
+using Masterplan.Server.Elsa.Definitions;
+using Masterplan.Server.Elsa.Definitions.Files;
 
 namespace Masterplan.Host.Commands;
 

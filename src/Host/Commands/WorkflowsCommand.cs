@@ -1,7 +1,8 @@
 using System.CommandLine.Completions;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Elsa.Definitions.Shipped;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Setup;
+using Masterplan.Operations.Workflows;
+using Masterplan.Server.Elsa.Definitions.Shipped;
 using Spectre.Console;
 
 namespace Masterplan.Host.Commands;

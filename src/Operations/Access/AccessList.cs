@@ -4,7 +4,7 @@ using Masterplan.Runtime.Json;
 using Masterplan.Runtime.Store;
 using Microsoft.EntityFrameworkCore;
 
-namespace Masterplan.Host.Access;
+namespace Masterplan.Operations.Access;
 
 internal sealed record AccessList
 {
@@ -18,6 +18,13 @@ internal sealed record AccessList
     /// <summary>Ids of sessions, with the expiry of their cookies.</summary>
     public IReadOnlyDictionary<string, DateTimeOffset> EndedSessions { get; init; } = new Dictionary<string, DateTimeOffset>();
 
+    /// <summary>The names that the identity provider has given each person. They stay after the user's removal.</summary>
+    public IReadOnlyList<ProviderName> ProviderNames { get; init; } = [];
+
+    /// <summary>A person keeps their subject when the provider renames them.</summary>
+    public bool AreOnePerson(string? one, string? other) =>
+        Persons.AreSame(one, other) || SubjectsOf(one).Intersect(SubjectsOf(other)).Any();
+
     public Rights RightsOf(UserAccount user) =>
         user.Clusters is { } clusters ? new(user.Role, clusters) : RightsOf(user.Role, user.Groups ?? []);
 
@@ -30,7 +37,12 @@ internal sealed record AccessList
 
         return new(role, [.. limits.SelectMany(group => group!.Clusters).Distinct().Order(StringComparer.Ordinal)]);
     }
+
+    private IEnumerable<string> SubjectsOf(string? name) =>
+        ProviderNames.Where(known => Persons.AreSame(known.Name, name)).Select(known => known.SubjectHash);
 }
+
+internal sealed record ProviderName(string SubjectHash, string Name);
 
 /// <summary>Without clusters, the role holds for all.</summary>
 internal sealed record Rights(AccessRole Role, IReadOnlyList<string>? Clusters = null);

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Masterplan.Host.Access;
+namespace Masterplan.Operations.Access;
 
 /// <summary>The audit log shows every identity as a name, so a new name must not read like that of somebody else.</summary>
 internal static class AccountNames

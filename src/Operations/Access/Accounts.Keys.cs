@@ -1,6 +1,6 @@
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Host.Access;
+namespace Masterplan.Operations.Access;
 
 /// <summary>
 /// One round of SHA-256 is enough, because a key is 256 random bits.

@@ -1,14 +1,15 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 using Microsoft.AspNetCore.Identity;
 using Microsoft.Extensions.Options;
 
-namespace Masterplan.Host.Access;
+namespace Masterplan.Operations.Access;
 
 internal sealed partial class Accounts(AccessStore store, ISecretStore secrets, TimeProvider clock)
 {
     public const string FirstAdmin = "admin";
+    public static readonly TimeSpan SessionLife = TimeSpan.FromHours(12);
     private const int ShortestPassword = 8;
     private static readonly TimeSpan Look = TimeSpan.FromSeconds(1);
     private static readonly PasswordHasher<UserAccount> Hasher =
@@ -87,16 +88,24 @@ internal sealed partial class Accounts(AccessStore store, ISecretStore secrets, 
             var known = list.Users.FirstOrDefault(user => IsNamed(user.Name, name));
             if (known is { PasswordHash.Length: > 0 })
                 return list;
-            var others = list.Users.Where(user => user != known);
+
+            // An address may be wrong or reused, so it removes nobody else.
             if (role is not { } own)
-                return list with { Users = [.. others] };
+                return list with { Users = [.. list.Users.Where(user => !HasSubject(user, subject))] };
 
             // The sessions of a removed user stay ended when that person signs in again.
             var stamp = known is not null && HasSubject(known, subject) ? known.Stamp : Hash(subject) + RandomText();
             var user = new UserAccount(name, own, "", stamp) { Groups = membership?.OperatorGroups, GroupsWithRole = membership?.Groups };
-            return list with { Users = [.. others, user] };
+            return WithName(list, name, subject) with { Users = [.. list.Users.Where(other => other != known), user] };
         });
         return role is not null && Find(name) is { PasswordHash: "" } user ? user : null;
+    }
+
+    /// <summary>For a person who sends a token, and so has no stored user.</summary>
+    public async Task NoteNameAsync(string name, string subject)
+    {
+        if (!List.ProviderNames.Contains(new(Hash(subject), name)))
+            await store.ChangeAsync(list => WithName(list, name, subject));
     }
 
     public UserAccount? FindBySubject(string subject) => List.Users.LastOrDefault(user => HasSubject(user, subject));
@@ -137,7 +146,7 @@ internal sealed partial class Accounts(AccessStore store, ISecretStore secrets, 
     public Task EndSessionAsync(string session, DateTimeOffset now) => store.ChangeAsync(list => list with
     {
         EndedSessions = list.EndedSessions.Where(ended => ended.Value > now && ended.Key != session)
-            .Append(new(session, now + AccessSchemes.CookieLife)).ToDictionary(),
+            .Append(new(session, now + SessionLife)).ToDictionary(),
     });
 
     /// <summary>Closes a long-lived connection within a second after its user lost access.</summary>
@@ -199,6 +208,13 @@ internal sealed partial class Accounts(AccessStore store, ISecretStore secrets, 
             // The database is down: keep the connection until access can be checked.
             return true;
         }
+    }
+
+    /// <summary>The users of release 0.6.0 have their subject only in their stamp.</summary>
+    private static AccessList WithName(AccessList list, string name, string subject)
+    {
+        var names = list.Users.Where(user => HasSubject(user, subject)).Select(user => user.Name).Append(name);
+        return list with { ProviderNames = [.. list.ProviderNames.Union(names.Select(one => new ProviderName(Hash(subject), one)))] };
     }
 
     private static bool HasSubject(UserAccount user, string subject) => user.Stamp.StartsWith(Hash(subject), StringComparison.Ordinal);

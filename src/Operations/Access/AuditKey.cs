@@ -4,7 +4,7 @@ using Masterplan.Runtime.Store;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.EntityFrameworkCore;
 
-namespace Masterplan.Host.Access;
+namespace Masterplan.Operations.Access;
 
 /// <summary>The key of the audit log's seal. It is an ordinary secret, so exports and a replaced key ring keep it.</summary>
 internal sealed class AuditKey(

@@ -5,7 +5,7 @@ using Masterplan.Runtime.Json;
 using Masterplan.Runtime.Store;
 using Microsoft.EntityFrameworkCore;
 
-namespace Masterplan.Host.Access;
+namespace Masterplan.Operations.Access;
 
 /// <summary>Records each action before it begins, and again with its outcome. Each line contains the hash of the line before.</summary>
 internal sealed class AuditLog(IDbContextFactory<ClusterDatabase> databases, ISharedStore store, AuditKey auditKey, TimeProvider clock)

@@ -1,6 +1,6 @@
 using Masterplan.Runtime.Store;
 
-namespace Masterplan.Host.Access;
+namespace Masterplan.Operations.Access;
 
 /// <summary>
 /// An HMAC of one line's hash, and so of all lines up to it. Each new line moves it forward.

@@ -1,7 +1,7 @@
 using Masterplan.Runtime.Store;
 using Microsoft.AspNetCore.Authorization;
 
-namespace Masterplan.Host.Access;
+namespace Masterplan.Operations.Access;
 
 /// <summary>Records changes over HTTP, and calls of endpoints with <see cref="AuditedAttribute"/>. Refused requests are recorded
 /// too.</summary>

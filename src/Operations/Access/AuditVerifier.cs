@@ -3,7 +3,7 @@ using Masterplan.Activities.Records;
 using Masterplan.Runtime.Json;
 using Microsoft.EntityFrameworkCore;
 
-namespace Masterplan.Host.Access;
+namespace Masterplan.Operations.Access;
 
 /// <summary>Checks the audit log against its own chain, its seal, and the heads that backups have taken to buckets.</summary>
 internal sealed class AuditVerifier(ClusterDatabase database, AuditKey key, IReadOnlyList<CopiedHead> heads)

@@ -1,9 +1,9 @@
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 
-namespace Masterplan.Host.Access;
+namespace Masterplan.Operations.Access;
 
 /// <summary>The sender of a request, or the starter of a run. The runtime passes it to the run's children.</summary>
 /// <param name="Name">As in the audit log.</param>
@@ -18,7 +18,7 @@ internal sealed record Caller(string Name, string? Person, IReadOnlyList<string>
 
     public static Caller? Of(WorkflowInstance run) => Parse(RunStarter.Of(run.Input));
 
-    public static Caller? Of(ActivityExecutionContext step) => Parse(RunStarter.Of(step.WorkflowExecutionContext));
+    public static Caller? Of(WorkflowExecutionContext run) => Parse(RunStarter.Of(run));
 
     public static async Task DuringAsync(HttpContext context, RequestDelegate next)
     {

@@ -1,7 +1,7 @@
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 
-namespace Masterplan.Host.Access;
+namespace Masterplan.Operations.Access;
 
 /// <summary>An OpenID Connect provider at which people sign in. Their groups there decide their role here.</summary>
 internal sealed record IdentityProvider(Uri Issuer, string ClientId, string? ClientSecret, string GroupsClaim,

@@ -1,7 +1,7 @@
 using Masterplan.Activities.KeyRings;
 using Masterplan.Activities.Records;
 
-namespace Masterplan.Host.Access;
+namespace Masterplan.Operations.Access;
 
 /// <summary>Holds back the replacement of the key ring while this host lacks the new key.</summary>
 internal sealed class KeyRingWatch(KeyRingReplacement ring, TimeProvider clock, ILogger<KeyRingWatch> log) : BackgroundService

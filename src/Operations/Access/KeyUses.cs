@@ -1,7 +1,7 @@
 using Masterplan.Activities.Records;
 using Microsoft.EntityFrameworkCore;
 
-namespace Masterplan.Host.Access;
+namespace Masterplan.Operations.Access;
 
 /// <summary>The last use of each API key, exact to a minute. It stays out of the keys' records, which buckets keep.</summary>
 internal sealed class KeyUses(IDbContextFactory<ClusterDatabase> databases, AccessStore access, TimeProvider clock)

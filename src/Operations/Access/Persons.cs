@@ -2,7 +2,7 @@ using Masterplan.Activities.Records;
 using Masterplan.Runtime.Json;
 using Microsoft.EntityFrameworkCore;
 
-namespace Masterplan.Host.Access;
+namespace Masterplan.Operations.Access;
 
 /// <summary>Finds the person behind a caller. A person's keys count as that person, and so do the keys that these have created.</summary>
 internal sealed class Persons(IDbContextFactory<ClusterDatabase> databases)

@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Mvc;
 
-namespace Masterplan.Host.Access;
+namespace Masterplan.Operations.Access;
 
 internal static class Principals
 {

@@ -3,7 +3,7 @@ using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Execution.Triggers;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Access;
+namespace Masterplan.Operations.Access;
 
 /// <summary>Only admins change workflows. Others run what an admin has published, and enter it only where it lets them in.</summary>
 internal sealed class WorkflowAccess(IEntryPoints entries, IWorkflowInstances instances)

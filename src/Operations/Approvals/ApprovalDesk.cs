@@ -1,14 +1,14 @@
 using Masterplan.Activities.Approvals;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Access;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Approvals;
+namespace Masterplan.Operations.Approvals;
 
-/// <summary>Shows approvals, and takes people's decisions to the runs that wait for them.</summary>
-internal sealed class ApprovalDesk(ApprovalBook book, IWorkflowInstances instances, IWorkflowRuntime runtime, SecondPerson secondPerson)
+/// <summary>Shows approvals, and records people's decisions.</summary>
+internal sealed class ApprovalDesk(ApprovalBook book, IWorkflowInstances instances, SecondPerson secondPerson)
 {
     private const int LongestReason = 500;
 
@@ -42,11 +42,10 @@ internal sealed class ApprovalDesk(ApprovalBook book, IWorkflowInstances instanc
         return await DescribeAsync(approval, cancellationToken);
     }
 
-    public async Task<ApprovalLine> DecideAsync(string id, string decision, string? reason, HttpContext context)
+    /// <summary>Throws if the approval is not open. <paramref name="wake"/> resumes a bookmark of the step that asks.</summary>
+    public async Task DecideAsync(Approval approval, string decision, string? reason, ClaimsPrincipal user, Func<string, Task> wake)
     {
-        var token = context.RequestAborted;
-        var approval = await FindAsync(id, token);
-        context.Concerns(approval.Cluster, approval.Run);
+        var (id, token) = (approval.Id, CancellationToken.None);
         reason = CheckedReason(reason);
 
         var because = reason is null ? "" : $" Reason: {reason}";
@@ -54,10 +53,10 @@ internal sealed class ApprovalDesk(ApprovalBook book, IWorkflowInstances instanc
         var plan = approval.Plan.ReplaceLineEndings(" ").TrimEnd();
         AuditTrail.Describe($"{verb} {id}: {approval.Subject}. Plan: {plan}{because}");
 
-        var person = context.User.Identity?.Name ?? "";
+        var person = user.Identity?.Name ?? "";
         var line = await DescribeAsync(approval, token);
-        if (line.IsOpen && decision == Approval.Approved && !await secondPerson.CompletesAsync(approval, reason, context.User, token))
-            return await ReadAsync(id, token);
+        if (line.IsOpen && decision == Approval.Approved && !await secondPerson.CompletesAsync(approval, reason, user, token))
+            return;
 
         if (line.IsOpen)
         {
@@ -66,12 +65,10 @@ internal sealed class ApprovalDesk(ApprovalBook book, IWorkflowInstances instanc
         }
 
         // The step also ends when it finds its approval void.
-        foreach (var wait in await WaitsAsync(approval, CancellationToken.None))
-            await runtime.TriggerBookmarkAsync(wait.Id, cancellationToken: CancellationToken.None);
-        if (line.DecidedBy == person && line.Status.Equals(decision, StringComparison.OrdinalIgnoreCase))
-            return line;
-
-        throw new RunStateException(approval.Run, $"The approval '{id}' is not open: it {line.Outcome()}");
+        foreach (var wait in await WaitsAsync(approval, token))
+            await wake(wait.Id);
+        if (line.DecidedBy != person || !line.Status.Equals(decision, StringComparison.OrdinalIgnoreCase))
+            throw new RunStateException(approval.Run, $"The approval '{id}' is not open: it {line.Outcome()}");
     }
 
     private static string? CheckedReason(string? typed)
@@ -87,7 +84,7 @@ internal sealed class ApprovalDesk(ApprovalBook book, IWorkflowInstances instanc
         throw new ConfigurationException("The decision", "reason", problem);
     }
 
-    private async Task<Approval> FindAsync(string id, CancellationToken cancellationToken)
+    public async Task<Approval> FindAsync(string id, CancellationToken cancellationToken)
     {
         var approvals = await book.ListAsync(null, cancellationToken);
         return approvals.FirstOrDefault(one => one.Id == id) ?? throw new ApprovalNotFoundException(id);
@@ -118,7 +115,7 @@ internal sealed class ApprovalDesk(ApprovalBook book, IWorkflowInstances instanc
             return line with { Status = ApprovalLine.Withdrawn, Reason = "Its run no longer waits for it." };
 
         if (await book.WhyVoidAsync(approval, cancellationToken) is { } why)
-            return line with { Status = "expired", Reason = why };
+            return ApprovalLine.Of(await book.VoidAsync(approval, why, cancellationToken));
 
         return line;
     }

@@ -1,13 +1,14 @@
 using Masterplan.Activities.Approvals;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
+using Masterplan.Operations.Access;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Approvals;
+namespace Masterplan.Operations.Approvals;
 
 /// <summary>The rule <c>secondPerson</c> of a spec. It is read when it is needed, so it also holds for runs that began before it.</summary>
-internal sealed class SecondPerson(ClusterRegistry registry, ApprovalBook book, IWorkflowInstances instances, Persons persons)
+internal sealed class SecondPerson(
+    ClusterRegistry registry, ApprovalBook book, IWorkflowInstances instances, Persons persons, Accounts accounts)
 {
     private const string Emergency = "In an emergency, approve it on the server's own machine, with --reason.";
 
@@ -44,10 +45,10 @@ internal sealed class SecondPerson(ClusterRegistry registry, ApprovalBook book, 
         if (first is null)
         {
             var noted = await book.NoteFirstApproverAsync(approval, person, cancellationToken);
-            return !Persons.AreSame(noted.FirstApprover, person);
+            return !accounts.List.AreOnePerson(noted.FirstApprover, person);
         }
 
-        if (Persons.AreSame(first, person))
+        if (accounts.List.AreOnePerson(first, person))
             throw new ForbiddenException($"{rule}, and '{first}' is the first one. A person's keys count as that person. {Emergency}");
         return true;
     }

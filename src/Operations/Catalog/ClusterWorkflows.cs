@@ -1,10 +1,10 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Runtime.Authoring.State;
 
-namespace Masterplan.Host.Clusters.Operations;
+namespace Masterplan.Operations.Catalog;
 
-/// <summary>The workflows whose runs count as active runs of a cluster, and what they claim.</summary>
+/// <summary>The workflows whose runs count as active runs of a cluster, and what they reserve.</summary>
 internal static class ClusterWorkflows
 {
     private static readonly Dictionary<string, Footprint> OfSchedules = new(StringComparer.Ordinal)

@@ -1,7 +1,7 @@
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Records;
 
-namespace Masterplan.Host.Clusters.Operations;
+namespace Masterplan.Operations.Catalog;
 
 /// <summary>A postcondition of an operation. Its function returns what a run has left undone, or null.</summary>
 internal sealed record Goal(Func<OperationScope, Task<string?>> MissedAsync)

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Masterplan.Host.Clusters.Operations;
+namespace Masterplan.Operations.Catalog;
 
 internal static partial class NodeNames
 {

@@ -1,9 +1,10 @@
 using System.Reflection;
-using Masterplan.Activities.Claims;
+using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 using Masterplan.Rehearsal.Latencies;
 
-namespace Masterplan.Host.Clusters.Operations;
+namespace Masterplan.Operations.Catalog;
 
 /// <summary>A workflow that people start for a cluster. Its command, route, form and reference are derived from this class.</summary>
 internal abstract class Operation
@@ -52,7 +53,7 @@ internal abstract class Operation
     /// <summary>How long a command waits for the checks and the plan, if they can take longer than other requests.</summary>
     public virtual TimeSpan? LongestCheck => null;
 
-    /// <summary>What its runs claim. The arbiter derives from it which runs may work side by side.</summary>
+    /// <summary>What its runs reserve. The arbiter derives from it which runs may work side by side.</summary>
     public virtual Footprint Footprint => Footprint.Routine;
 
     /// <summary>Whether it waits in a freeze if a user's schedule starts it.</summary>
@@ -111,8 +112,8 @@ internal abstract class Operation
     /// <summary>The machines that <see cref="LossesAsync"/> speaks of.</summary>
     public virtual Task<IReadOnlyList<string>> LostMachinesAsync(OperationScope scope) => Task.FromResult<IReadOnlyList<string>>([]);
 
-    /// <summary>What the request itself gives up, in sentences. The plan adds what the steps of its workflow destroy.</summary>
-    public virtual Task<IReadOnlyList<string>> LossesAsync(OperationScope scope) => Task.FromResult<IReadOnlyList<string>>([]);
+    /// <summary>What the request itself gives up. The plan adds what the steps of its workflow destroy.</summary>
+    public virtual Task<IReadOnlyList<Loss>> LossesAsync(OperationScope scope) => Task.FromResult<IReadOnlyList<Loss>>([]);
 
     /// <summary>The Kubernetes version in the run's name, by which runs can be searched.</summary>
     public virtual Task<string> VersionAsync(OperationScope scope) => Task.FromResult("");

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Host.Clusters.Operations;
+namespace Masterplan.Operations.Catalog;
 
 /// <summary>Derives the fields of an operation's form from its inputs, and reads them back.</summary>
 internal static class OperationForm

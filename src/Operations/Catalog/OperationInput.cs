@@ -1,7 +1,7 @@
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Host.Clusters.Operations;
+namespace Masterplan.Operations.Catalog;
 
 /// <summary>An input of an operation's workflow: an option of the command, a field of the request, and maybe one of the form.</summary>
 internal sealed record OperationInput(string Name, InputKind Kind, string Description)

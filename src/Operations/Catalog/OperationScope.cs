@@ -4,7 +4,7 @@ using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Host.Clusters.Operations;
+namespace Masterplan.Operations.Catalog;
 
 /// <summary>One request for an operation: its input, and its cluster as it is now.</summary>
 internal sealed class OperationScope(IServiceProvider services, RunInput input, CancellationToken cancellationToken)

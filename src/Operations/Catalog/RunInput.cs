@@ -1,6 +1,6 @@
 using Masterplan.Runtime.Authoring.State;
 
-namespace Masterplan.Host.Clusters.Operations;
+namespace Masterplan.Operations.Catalog;
 
 internal sealed class RunInput(IDictionary<string, object?> values)
 {

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Host.Clusters.Operations;
+namespace Masterplan.Operations.Catalog;
 
 internal static class RunInputReader
 {

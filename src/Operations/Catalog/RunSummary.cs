@@ -1,11 +1,11 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Drills;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Incidents;
-using Masterplan.Host.Setup;
+using Masterplan.Activities.Reservations;
+using Masterplan.Operations.Runs.Incidents;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Authoring.State;
 
-namespace Masterplan.Host.Clusters.Operations;
+namespace Masterplan.Operations.Catalog;
 
 /// <summary>
 /// <c>changes</c> counts changing API calls, written files and restarts. <c>waitChainSeconds</c> is the
@@ -94,6 +94,10 @@ internal sealed record RunSummary(
     [JsonIgnore]
     public string There => Server is null ? "" : $" --server {Server}";
 
+    /// <summary>For a run on several clusters: the one that its open incidents concern.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? FailedCluster { get; init; }
+
     [JsonIgnore]
     public string SeeWarnings =>
         $"The warnings name what is left. Next: ./masterplan status {Cluster}{There}";
@@ -107,6 +111,12 @@ internal sealed record RunSummary(
     private string Kubectl =>
         $"kubectl --kubeconfig \"$(./masterplan kubeconfig {Cluster} --path{There} || echo no-kubeconfig)\" "
         + "get nodes";
+
+    private string Alternatives => IncidentRemedy.MaySkip(Incidents) ? "skip the step or cancel the run" : "cancel the run";
+
+    private bool IsPlainRetry =>
+        !IncidentRemedy.NeedsCancel(Incidents) && !IncidentRemedy.NeedsLatest(Incidents)
+        && IncidentRemedy.WrongInputs(Incidents).Count == 0;
 
     private string NextCommand =>
         Definition is WorkflowIds.Bootstrap or WorkflowIds.Apply
@@ -132,11 +142,11 @@ internal sealed record RunSummary(
             $"The run is paused. Continue with: ./masterplan runs resume {Run}{There}",
         "suspended" when IsCleaningUp =>
             $"The run ends after its clean-up, or without it after `./masterplan runs cancel --force {Run}{There}`. "
-            + $"{IncidentRemedy.Of(Incidents, Cluster)} {IncidentRemedy.Closing(Incidents)} {Run}{There}",
-        "suspended" when IncidentRemedy.NeedsCancel(Incidents) || IncidentRemedy.NeedsLatest(Incidents) =>
-            $"{IncidentRemedy.Of(Incidents, Cluster)} {IncidentRemedy.Closing(Incidents)} {Run}{There}",
+            + $"{RunRemedies.Of(Incidents, FailedCluster ?? Cluster)} {IncidentRemedy.Closing(Incidents)} {Run}{There}",
+        "suspended" when !IsPlainRetry =>
+            $"{RunRemedies.Of(Incidents, FailedCluster ?? Cluster)} {IncidentRemedy.Closing(Incidents)} {Run}{There}",
         "suspended" =>
-            $"{IncidentRemedy.Of(Incidents, Cluster)} You can also skip the step or cancel the run; "
+            $"{RunRemedies.Of(Incidents, FailedCluster ?? Cluster)} You can also {Alternatives}; "
             + $"`./masterplan runs show {Run}{There}` has the details. "
             + $"Once the cause is gone: ./masterplan runs retry {Run}{There}",
         "failed" when Missed is not null =>

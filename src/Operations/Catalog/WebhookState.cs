@@ -1,4 +1,4 @@
-namespace Masterplan.Host.Clusters.Operations;
+namespace Masterplan.Operations.Catalog;
 
 [JsonConverter(typeof(JsonStringEnumConverter<WebhookState>))]
 internal enum WebhookState

@@ -1,12 +1,12 @@
 using Masterplan.Activities.Hooks;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Schedules;
-using Masterplan.Host.Elsa.Definitions;
+using Masterplan.Operations.Schedules;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Json;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Operations.Hooks;
 
 /// <summary>Finds and checks the workflow and the inputs of a hook, as `run` does.</summary>
 internal sealed class HookRequests(IServiceProvider services, CancellationToken token)
@@ -26,29 +26,29 @@ internal sealed class HookRequests(IServiceProvider services, CancellationToken 
             throw new ConfigurationException($"The spec of cluster '{spec.Name}'", [.. faults.Distinct()]);
     }
 
-    public async Task<StartRequest> PrepareAsync(HookClaim claim, HookSpec hook, string phase)
+    public async Task<StartRequest> PrepareAsync(OwedHook owed, HookSpec hook, string phase)
     {
-        var workflow = await OwnRunEndpoint.FindAsync(services, hook.WorkflowOf(phase), token);
+        var workflow = await UsersWorkflows.FindAsync(services, hook.WorkflowOf(phase), token);
         var blocking = await new HookChecks(services, token).FaultsAsync(workflow);
         if (blocking.Count > 0)
             throw OwnInputs.Refusal(workflow, blocking);
 
         var offered = new Dictionary<string, string>(hook.Inputs)
         {
-            ["Node"] = claim.Node,
-            ["Reason"] = claim.Reason,
+            ["Node"] = owed.Node,
+            ["Reason"] = owed.Reason,
             ["Phase"] = phase,
-            ["Turn"] = claim.Turn,
-            ["Outcome"] = phase == HookPhase.After ? claim.Outcome : "",
+            ["Turn"] = owed.Turn,
+            ["Outcome"] = phase == HookPhase.After ? owed.Outcome : "",
         };
         var declared = offered.IntersectBy(OwnInputs.Names(workflow), input => input.Key, Names);
-        var values = OwnInputs.Read(workflow, claim.Cluster, declared.ToDictionary());
+        var values = OwnInputs.Read(workflow, owed.Cluster, declared.ToDictionary());
         var schedules = services.GetRequiredService<ScheduleBoard>();
         return new(workflow.DefinitionId)
         {
             DefinitionVersionId = workflow.Id,
-            CorrelationId = claim.Cluster,
-            Name = $"hook {hook.Name} {phase} {claim.Node}",
+            CorrelationId = owed.Cluster,
+            Name = $"hook {hook.Name} {phase} {owed.Node}",
             Input = RuntimeJson.Deserialize<Dictionary<string, object?>>(values.ToJsonString())!,
             TriggerActivityId = await schedules.EntryOfAsync(workflow, token),
         };
@@ -56,7 +56,7 @@ internal sealed class HookRequests(IServiceProvider services, CancellationToken 
 
     private async Task<IEnumerable<ConfigurationFault>> FaultsAsync(HookSpec hook, string cluster)
     {
-        var example = new HookClaim("turn", cluster, "node", "reason") { Outcome = HookClaim.Done };
+        var example = new OwedHook("turn", cluster, "node", "reason") { Outcome = OwedHook.Done };
         var unused = hook.Inputs.Keys.ToHashSet(Names);
         var faults = new List<ConfigurationFault>();
         foreach (var phase in HookPhase.Both.Where(hook.Has))

@@ -1,17 +1,16 @@
 using Masterplan.Activities.Hooks;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Elsa.Definitions.Shipped;
+using Masterplan.Operations.Runs.Reservations;
+using Masterplan.Operations.Steering;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Operations.Hooks;
 
-internal sealed class HookStarter(IServiceProvider services, IWorkflowInstances instances, AuditLog audit)
-    : IHookRuns
+internal sealed class HookStarter(IServiceProvider services, IWorkflowInstances instances) : IHookRuns
 {
     /// <summary>Marks the run of a hook. A person's own input of this name is a string.</summary>
     private const string MarkKey = "StartedAsHook";
@@ -25,27 +24,20 @@ internal sealed class HookStarter(IServiceProvider services, IWorkflowInstances 
         return found.Items.SingleOrDefault()?.Id;
     }
 
-    public async Task<OperationStart> StartAsync(HookClaim claim, CancellationToken token)
+    public async Task<OperationStart> StartAsync(OwedHook owed, CancellationToken token)
     {
-        var (hook, phase, key) = claim.Call!;
-        var request = await new HookRequests(services, token).PrepareAsync(claim, hook, phase);
-        await OwnStartCheck.PassAsync(services, request.DefinitionVersionId!, claim.Cluster, token, mayBeDeleted: phase == HookPhase.After);
-        request.Input[MarkKey] = new Dictionary<string, object?> { ["run"] = claim.Run };
+        var (hook, phase, key) = owed.Call!;
+        var request = await new HookRequests(services, token).PrepareAsync(owed, hook, phase);
+        await UsersWorkflows.CheckNamesAsync(services, request, owed.Cluster, token, mayBeUnknown: phase == HookPhase.After);
+        request.Input[MarkKey] = new Dictionary<string, object?> { ["run"] = owed.Run };
         request.Input[UsersRuns.UnconfirmedKey] = true;
-        request = request with { IdempotencyKey = key, Starter = await Get<UsersRuns>().StarterOfAsync(claim.Run, token) };
+        request = request with { IdempotencyKey = key, Starter = await Get<UsersRuns>().StarterOfAsync(owed.Run, token) };
         try
         {
-            var run = await Get<IWorkflowRuntime>().StartAsync(request, token);
-            await audit.AddAsync(new()
-            {
-                At = audit.Now,
-                Who = $"hook {hook.Name}@{claim.Cluster}",
-                What = $"Start '{hook.WorkflowOf(phase)}' {phase} the turn of '{claim.Node}'",
-                Cluster = claim.Cluster,
-                Run = run,
-                Outcome = "done",
-            });
-            return new(run);
+            var what = $"Start '{hook.WorkflowOf(phase)}' {phase} the turn of '{owed.Node}'";
+            var asker = new Requester.Automation($"hook {hook.Name}@{owed.Cluster}", what);
+            var started = await Get<RunStarting>().StartAsync(asker, new RunRequest(request), token);
+            return new(started.Run);
         }
         catch (AlreadyRunningException busy)
         {
@@ -53,22 +45,22 @@ internal sealed class HookStarter(IServiceProvider services, IWorkflowInstances 
         }
     }
 
-    public async Task DetachAsync(HookClaim claim, string phase, CancellationToken token)
+    public async Task DetachAsync(OwedHook owed, string phase, CancellationToken token)
     {
         var request = new StartRequest(RunDetachedHooks.Workflow)
         {
             DefinitionVersionId = await ShippedVersionAsync(token),
-            Input = { ["Cluster"] = claim.Cluster, ["Turn"] = claim.Turn, ["Phase"] = phase },
-            CorrelationId = claim.Cluster,
-            Name = $"hooks {phase} {claim.Node}",
-            IdempotencyKey = KeyOf(claim, phase),
+            Input = { ["Cluster"] = owed.Cluster, ["Turn"] = owed.Turn, ["Phase"] = phase },
+            CorrelationId = owed.Cluster,
+            Name = $"hooks {phase} {owed.Node}",
+            IdempotencyKey = KeyOf(owed, phase),
         };
-        await Get<IWorkflowRuntime>().StartAsync(request, token);
+        await Get<RunStarting>().StartOwedAsync(request, token);
     }
 
-    public async Task<bool> IsWorkingAsync(HookClaim claim, string phase, CancellationToken token)
+    public async Task<bool> IsWorkingAsync(OwedHook owed, string phase, CancellationToken token)
     {
-        var found = await instances.ListAsync(new() { IdempotencyKey = KeyOf(claim, phase) }, token);
+        var found = await instances.ListAsync(new() { IdempotencyKey = KeyOf(owed, phase) }, token);
         return found.Items is [{ FinishedAt: null, IncidentCount: 0 }];
     }
 
@@ -78,7 +70,7 @@ internal sealed class HookStarter(IServiceProvider services, IWorkflowInstances 
         return line.Exists(run => run.Input.GetValueOrDefault(MarkKey) is IDictionary<string, object?>);
     }
 
-    private static string KeyOf(HookClaim claim, string phase) => $"hooks {phase} {claim.Turn}";
+    private static string KeyOf(OwedHook owed, string phase) => $"hooks {phase} {owed.Turn}";
 
     /// <summary>Neither an edit nor a retraction may lose an owed hook.</summary>
     private async Task<string?> ShippedVersionAsync(CancellationToken token)

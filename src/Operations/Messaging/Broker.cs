@@ -1,11 +1,11 @@
 using System.Security.Authentication;
 using System.Threading.Channels;
 using MassTransit;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Execution.Hosts;
 using Masterplan.Runtime.Json;
 
-namespace Masterplan.Host.Clusters.Messaging;
+namespace Masterplan.Operations.Messaging;
 
 internal static class Broker
 {

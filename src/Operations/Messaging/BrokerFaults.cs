@@ -1,11 +1,11 @@
 using System.Net.Sockets;
 using System.Security.Authentication;
 using MassTransit;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Exceptions;
 
-namespace Masterplan.Host.Clusters.Messaging;
+namespace Masterplan.Operations.Messaging;
 
 /// <summary>The bus only says that it is not started. Its endpoint learns the reason.</summary>
 internal sealed class BrokerFaults : IReceiveEndpointObserver

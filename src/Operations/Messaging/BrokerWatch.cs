@@ -1,7 +1,7 @@
 using MassTransit;
 using Masterplan.Runtime.Execution.Hosts;
 
-namespace Masterplan.Host.Clusters.Messaging;
+namespace Masterplan.Operations.Messaging;
 
 /// <summary>Logs each cause for which the broker cannot be used.</summary>
 internal sealed class BrokerWatch(

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Specs;
 
-namespace Masterplan.Host.Clusters.Plans;
+namespace Masterplan.Operations.Plans;
 
 /// <summary>What a bootstrap would do, and its longest chain of waits.</summary>
 internal sealed record BootstrapPreview(

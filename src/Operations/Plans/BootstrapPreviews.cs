@@ -6,13 +6,13 @@ using Masterplan.Activities.Plans;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Bootstrap;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Steering;
-using Masterplan.Host.Clusters.Triggers;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Bootstrap;
+using Masterplan.Operations.Setup;
+using Masterplan.Operations.Steering;
+using Masterplan.Operations.Triggers;
 
-namespace Masterplan.Host.Clusters.Plans;
+namespace Masterplan.Operations.Plans;
 
 /// <summary>Adds what only a bootstrap's plan has: the cost, the time, and warnings about a changed spec.</summary>
 internal sealed class BootstrapPreviews(

@@ -1,10 +1,10 @@
 using Masterplan.Activities.Lifecycle.Planning;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Setup;
-using Link = Masterplan.Host.Clusters.Plans.BootstrapPreview.Link;
+using Masterplan.Operations.Setup;
+using Link = Masterplan.Operations.Plans.BootstrapPreview.Link;
 
-namespace Masterplan.Host.Clusters.Plans;
+namespace Masterplan.Operations.Plans;
 
 /// <summary>How long new machines take, by the rehearsal's waits. Masterplan has not measured them on Exoscale.</summary>
 internal static class PlanDuration

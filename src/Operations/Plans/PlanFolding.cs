@@ -3,7 +3,7 @@ using Masterplan.Activities.Lifecycle.Planning;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 
-namespace Masterplan.Host.Clusters.Plans;
+namespace Masterplan.Operations.Plans;
 
 /// <summary>Says once what a plan repeats. Deletions and reverts keep a line each.</summary>
 internal static partial class PlanFolding

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 using Masterplan.Activities.Lifecycle.Planning;
 using Masterplan.Activities.Records;
 
-namespace Masterplan.Host.Clusters.Plans;
+namespace Masterplan.Operations.Plans;
 
 /// <summary>One line of a plan. The subject is a node, the cluster, or a kind of resource.</summary>
 internal sealed partial record PlanRow(string Action, string Subject, string What)
@@ -28,6 +28,7 @@ internal sealed partial record PlanRow(string Action, string Subject, string Wha
 
     private static (string Verb, string What) Describe(PlannedStep step, ChangeData change) => change switch
     {
+        { Verb: Verbs.Store } => (Verbs.Store, ChangeText.Phrase(change)),
         _ when step is { Kind: not "api", Node: null } => (step.Action, step.What),
         { Kind: Subjects.Hook } => (Verbs.Run, $"hook '{change.Name}' {change.Detail} the turn"),
         { Verb: Verbs.Reload } => (change.Verb, change.Name),

@@ -1,7 +1,7 @@
 using Masterplan.Activities.Lifecycle.Planning;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 
-namespace Masterplan.Host.Clusters.Plans;
+namespace Masterplan.Operations.Plans;
 
 /// <summary>A plan in words, for the terminal and the browser: a summary, the losses, then the changes by node.</summary>
 internal static class PlanText

@@ -1,8 +1,9 @@
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle.Planning;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 
-namespace Masterplan.Host.Clusters.Plans;
+namespace Masterplan.Operations.Plans;
 
 /// <summary>What a run would do, by a preview of its published workflow.</summary>
 internal record RunPreview(string Cluster)
@@ -24,6 +25,16 @@ internal record RunPreview(string Cluster)
 
     /// <summary>What a run destroys for good.</summary>
     public IReadOnlyList<string> Losses { get; init; } = [];
+
+    /// <summary>The ID of each loss, in the same order. An answer covers these, whatever their sentences say later.</summary>
+    public IReadOnlyList<string> LossIds { get; init; } = [];
+
+    /// <summary>Empty in a plan that a client has received.</summary>
+    internal IReadOnlyList<Loss> LossItems
+    {
+        get;
+        init => (field, Losses, LossIds) = (value, [.. value.Select(loss => loss.Text)], [.. value.Select(loss => loss.Id)]);
+    } = [];
 
     /// <summary>What the drains do to each workload.</summary>
     public IReadOnlyList<WorkloadForecast> Workloads { get; init; } = [];
@@ -53,7 +64,7 @@ internal record RunPreview(string Cluster)
     public RunPreview With(BootstrapPlan found) => this with
     {
         Create = found.Created,
-        Losses = [.. found.DurableLosses.Union(Losses).Union(found.Losses)],
+        LossItems = Merge(LossItems, found.LossItems),
         Workloads = found.Workloads,
         Steps = found.Steps,
         Effects = found.Effects,
@@ -63,6 +74,23 @@ internal record RunPreview(string Cluster)
         Obstacles = [.. Obstacles, .. found.Obstacles],
         Warnings = [.. Warnings.Union(found.Warnings)],
     };
+
+    /// <summary>The consent of a person who has seen these plans. A server of 0.6.0 or earlier sends no IDs.</summary>
+    public static LossConsent ConsentTo(params IReadOnlyList<RunPreview> plans)
+    {
+        if (plans.All(plan => plan.LossIds.Count == plan.Losses.Count))
+            return LossConsent.Of(plans.SelectMany(plan => plan.LossIds));
+
+        return LossConsent.Of(plans.SelectMany(plan => plan.Losses)) with { IsOfSentences = true };
+    }
+
+    /// <summary>An operation's own sentence replaces that of its steps for the same loss.</summary>
+    private static List<Loss> Merge(IReadOnlyList<Loss> own, IReadOnlyList<Loss> found)
+    {
+        var described = own.Where(loss => loss.Kind != LossKind.Unknown).Select(loss => loss.Id).ToHashSet();
+        var further = found.Where(loss => !described.Contains(loss.Id)).ToLookup(loss => loss.IsStoredData);
+        return [.. further[true].Concat(own).Concat(further[false]).DistinctBy(loss => loss.Text)];
+    }
 }
 
 /// <summary>The plan of a user's own workflow, for the cluster for which it is started.</summary>

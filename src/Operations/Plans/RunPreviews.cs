@@ -4,13 +4,13 @@ using Masterplan.Activities.Plans;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Bootstrap;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Bootstrap;
+using Masterplan.Operations.Runs.Reservations;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Plans;
+namespace Masterplan.Operations.Plans;
 
 /// <summary>The one plan of an operation, for a dry run, a confirmation and the console.</summary>
 internal sealed class RunPreviews(
@@ -18,6 +18,7 @@ internal sealed class RunPreviews(
     WorkflowWalk walk,
     ActiveRuns active,
     TimeProvider clock)
+    : IOperationPlans
 {
     private const string Rest = "The rest of the run";
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
@@ -39,7 +40,8 @@ internal sealed class RunPreviews(
         var preview = await Preview.OfAsync(services, plan, operation.Footprint, cancellationToken);
         var result = new PreviewResult(preview) { KnownLosses = await operation.LostMachinesAsync(scope) };
         var start = new StartRequest(operation.Id) { Input = input.Values };
-        var found = await WalkAsync(start, preview, result, mayLose: operation.Consent != Consent.None, cancellationToken);
+        var mayLose = operation.Consent != Consent.None;
+        var found = await WalkAsync(WalkOf(start), preview, result, mayLose, cancellationToken);
         var fields = preview.Stored is { } stored ? SpecChanges.Fields(stored, preview.Plan.Spec) : [];
         var ofSpec = fields.Select(change => $"{change}").ToList();
         var losses = await operation.LossesAsync(scope);
@@ -51,27 +53,35 @@ internal sealed class RunPreviews(
             Cloud = CloudName.Of(services.GetRequiredService<CloudEndpoint>().IsRehearsal),
             Changes = await operation.VersionChangeAsync(scope) is { } version ? [version, .. ofSpec] : ofSpec,
             ChangedFields = fields,
-            Losses = losses,
-            Warnings = [.. cancels.Except(losses)],
+            LossItems = losses,
+            Warnings = [.. cancels.Except(losses.Select(loss => loss.Text))],
             Obstacles = await ConflictsAsync(operation, scope),
         };
         return request.With(found);
     }
 
-    /// <summary>The plan of a user's own workflow.</summary>
+    async Task<IReadOnlyList<Loss>> IOperationPlans.LossesAsync(Operation operation, RunInput input, CancellationToken cancellationToken) =>
+        (await ReadAsync(operation, input, cancellationToken)).LossItems;
+
+    /// <summary>The plan of a user's own workflow. A start's checks admit an unknown cluster only if the workflow builds it.</summary>
     public Task<OwnRunPreview> ReadAsync(string workflow, RunInput input, CancellationToken cancellationToken) =>
-        ReadAsync(new StartRequest(workflow) { Input = input.Values }, cancellationToken);
+        ReadAsync(workflow, input, WalkOf(new(workflow) { Input = input.Values }), cancellationToken, mayBeNew: true);
 
     /// <summary>A schedule's run has no cluster of its own. Its plan lists every cluster among the others.</summary>
-    public async Task<OwnRunPreview> ReadAsync(StartRequest start, CancellationToken cancellationToken)
+    public Task<OwnRunPreview> ReadAsync(StartRequest start, CancellationToken cancellationToken) =>
+        ReadAsync(start.DefinitionId, new(start.Input), WalkOf(start), cancellationToken);
+
+    /// <summary>The plan of any part of a workflow.</summary>
+    public async Task<OwnRunPreview> ReadAsync(
+        string workflow, RunInput input, PlanWalk steps, CancellationToken cancellationToken, bool mayBeNew = false)
     {
-        var (workflow, input) = (start.DefinitionId, new RunInput(start.Input));
         var scope = new OperationScope(services, input, cancellationToken);
-        var plan = input.Cluster.Length > 0 ? await scope.PlanAsync() : new ClusterPlan(new() { Name = "" });
+        var plan = await FirstPlanAsync(scope, mayBeNew);
         var footprint = ClusterWorkflows.FootprintOf(workflow);
         var preview = await Preview.OfAsync(services, plan, footprint, cancellationToken);
+        preview.IsOfUsersWorkflow = !ClusterWorkflows.Ids.Contains(workflow);
         preview.Part<OtherClusters>().AreIncluded = true;
-        var found = await WalkAsync(start, preview, new(preview), mayLose: false, cancellationToken);
+        var found = await WalkAsync(steps, preview, new(preview), mayLose: false, cancellationToken);
 
         var request = new RunPreview(input.Cluster)
         {
@@ -80,9 +90,12 @@ internal sealed class RunPreviews(
         };
         var others = new List<RunPreview>();
         foreach (var other in preview.Part<OtherClusters>().Previews)
-            others.Add(request.With(await new PreviewResult(other).ReadAsync(cancellationToken)) with { Cluster = other.Plan.Name });
+        {
+            var ofOther = request.With(await new PreviewResult(other).ReadAsync(cancellationToken));
+            others.Add(WithChangedFields(ofOther, other) with { Cluster = other.Plan.Name });
+        }
 
-        return new OwnRunPreview(request.With(found)) { OtherClusters = others };
+        return new OwnRunPreview(WithChangedFields(request.With(found), preview)) { OtherClusters = others };
     }
 
     public async Task<IReadOnlyList<string>> ConflictsAsync(Operation operation, OperationScope scope)
@@ -96,15 +109,34 @@ internal sealed class RunPreviews(
         return [$"Run {run.Id} of '{run.Workflow}' is active. A new {operation.Command} starts only after its end."];
     }
 
+    /// <summary>A workflow that builds its cluster begins with the default spec.</summary>
+    private static async Task<ClusterPlan> FirstPlanAsync(OperationScope scope, bool mayBeNew)
+    {
+        if (scope.Cluster.Length == 0)
+            return new(new() { Name = "" });
+        if (mayBeNew && await scope.FindAsync() is null)
+            return new(ResolvedSpec.OfNewCluster("", scope.Cluster).Spec);
+
+        return await scope.PlanAsync();
+    }
+
+    private static RunPreview WithChangedFields(RunPreview plan, Preview preview)
+    {
+        var fields = preview.Stored is { } stored ? SpecChanges.Fields(stored, preview.Plan.Spec) : [];
+        return plan with { Changes = [.. fields.Select(change => $"{change}")], ChangedFields = fields };
+    }
+
+    private PlanWalk WalkOf(StartRequest start) => (preview, token) => walk.WalkAsync(start, preview, token);
+
     /// <summary>A broken cluster must not prevent its repair, so a walk that fails gives a part of the plan.</summary>
     private async Task<BootstrapPlan> WalkAsync(
-        StartRequest start, Preview preview, PreviewResult result, bool mayLose, CancellationToken cancellationToken)
+        PlanWalk steps, Preview preview, PreviewResult result, bool mayLose, CancellationToken cancellationToken)
     {
         using var limit = new CancellationTokenSource(Patience, clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
-            await walk.WalkAsync(start, preview, either.Token);
+            await steps(preview, either.Token);
             return await result.ReadAsync(either.Token);
         }
         catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, cancellationToken))
@@ -114,12 +146,14 @@ internal sealed class RunPreviews(
                 : exception.Message;
             preview.Unreached[Rest] = why;
             if (mayLose)
-                preview.Losses.Enqueue($"The plan is incomplete, so more may be lost: {why}");
+                preview.Losses.Enqueue(Loss.Unknown($"The plan is incomplete, so more may be lost: {why}"));
 
             return result.Read([]);
         }
     }
 }
+
+internal delegate Task PlanWalk(Preview preview, CancellationToken cancellationToken);
 
 /// <summary>An operation whose plan is more than one walk of its workflow.</summary>
 internal interface IOwnPreview

@@ -1,14 +1,14 @@
-using Masterplan.Activities.Plans;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Steering;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Runs.Reservations;
+using Masterplan.Operations.Steering;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Previews;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Plans;
+namespace Masterplan.Operations.Plans;
 
 /// <summary>By id: the shipped workflows that the next run publishes before it starts.</summary>
 internal delegate Task<IReadOnlyDictionary<string, JsonObject>> UnpublishedWorkflows();
@@ -78,7 +78,7 @@ internal sealed class WorkflowWalk(IServiceProvider services, UnpublishedWorkflo
         Preview preview,
         CancellationToken cancellationToken)
     {
-        var visitor = new Visitor(preview, new StepPreviews(preview, cancellationToken));
+        var visitor = new PlanVisitor(preview, services.GetRequiredService<Release>(), cancellationToken);
         var previews = services.GetRequiredService<IWorkflowPreviews>();
         await previews.WalkAsync(start.DefinitionId, start.TriggerActivityId, start.Input, documents, visitor, cancellationToken);
         await services.GetRequiredService<RunEnds>().PreviewAsync(start.DefinitionId, preview, cancellationToken);
@@ -87,17 +87,5 @@ internal sealed class WorkflowWalk(IServiceProvider services, UnpublishedWorkflo
     private sealed class Nesting
     {
         public int Operations { get; set; }
-    }
-
-    private sealed class Visitor(Preview preview, StepPreviews steps) : IStepVisitor
-    {
-        public Task VisitAsync(Runtime.Authoring.ActivityExecutionContext context, VisitedStep step) =>
-            steps.VisitAsync(context, step.Title, Describe(step));
-
-        public void Warn(string warning) => preview.Warnings.Enqueue(warning);
-
-        public void GiveUp(VisitedStep step, string reason) => steps.GiveUp(Describe(step), reason);
-
-        private static string Describe(VisitedStep step) => $"'{step.Title}' ({step.Type}) of '{step.Workflow}'";
     }
 }

@@ -1,17 +1,17 @@
 using Masterplan.Activities.Records;
 
-namespace Masterplan.Host.Clusters.Runs;
+namespace Masterplan.Operations.Runs;
 
 /// <summary>The failed and cancelled runs of a cluster that a person leaves as they are.</summary>
-internal sealed class DismissedRuns(ClaimBook claims)
+internal sealed class DismissedRuns(ReservationBook reservations)
 {
     private const string Kind = "dismissed";
     private const int MostKept = 200;
 
     public bool HasAny(string cluster, params string[] runs) =>
-        claims.Find<List<string>>(new(cluster, Kind))?.Exists(runs.Contains) == true;
+        reservations.Find<List<string>>(new(cluster, Kind))?.Exists(runs.Contains) == true;
 
     public void Add(string cluster, string run) =>
-        claims.Change<List<string>>(
+        reservations.Change<List<string>>(
             new(cluster, Kind), runs => [.. (runs ?? []).Union([run]).TakeLast(MostKept)]);
 }

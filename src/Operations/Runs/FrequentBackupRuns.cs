@@ -4,7 +4,7 @@ using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Runs;
+namespace Masterplan.Operations.Runs;
 
 /// <summary>
 /// A backup every 15 minutes makes 35,000 runs a year, so such a run expires with its backup.

@@ -1,10 +1,8 @@
-using Masterplan.Host.Access;
-using Masterplan.Runtime.Runs;
+using Masterplan.Operations.Access;
 
-namespace Masterplan.Host.Clusters.Runs;
+namespace Masterplan.Operations.Runs;
 
-internal sealed record RunAction(string Name, string Label, string Summary, Func<RunLine, bool> IsOffered,
-    Func<IWorkflowRuntime, string, CancellationToken, Task>? ActAsync)
+internal sealed record RunAction(string Name, string Label, string Summary, Func<RunLine, bool> IsOffered)
 {
     /// <summary>Whether it also acts on other runs whose open incidents have the same cause.</summary>
     public bool IncludesAlike { get; init; }
@@ -18,9 +16,12 @@ internal sealed record RunAction(string Name, string Label, string Summary, Func
 
     public string Verb => Variant?.Command ?? Name;
 
+    public static RunAction Retry { get; } =
+        new("retry", "Retry", "Tries the steps of open incidents again, with a fresh deadline.", run => run.Incidents > 0);
+
     public static RunAction RetryLatest { get; } = new(
         "retry-latest", "Retry with latest version", "Continues with the published version of the workflow. Finished steps stay done.",
-        run => run.Incidents > 0, (runtime, run, token) => runtime.RetryLatestAsync(run, token))
+        run => run.Incidents > 0)
     {
         Variant = ("retry", "--latest"),
         Role = AccessRole.Admin,
@@ -29,7 +30,7 @@ internal sealed record RunAction(string Name, string Label, string Summary, Func
 
     public static RunAction ForceCancel { get; } = new(
         "force-cancel", "Cancel without clean-up", "Ends the run without the clean-ups of its 'Always' steps.",
-        run => !run.IsOver, (runtime, run, token) => runtime.ForceCancelAsync(run, token))
+        run => !run.IsOver)
     {
         Variant = ("cancel", "--force"),
         Audited = "Cancel a run without its clean-up",
@@ -38,23 +39,20 @@ internal sealed record RunAction(string Name, string Label, string Summary, Func
     /// <summary>The run is over, so the runtime has no part in it.</summary>
     public static RunAction Dismiss { get; } = new(
         "dismiss", "Dismiss", "Stops asking for attention for a cluster's failed or cancelled run.",
-        run => run is { Status: "failed" or "cancelled", Cluster: not null, SkippedBecause: null }, ActAsync: null);
+        run => run is { Status: "failed" or "cancelled", Cluster: not null, SkippedBecause: null });
 
     public static IReadOnlyList<RunAction> All { get; } =
     [
         RetryLatest,
-        new("retry", "Retry", "Tries the steps of open incidents again, with a fresh deadline.", run => run.Incidents > 0,
-            (runtime, run, token) => runtime.RetryAsync(run, cancellationToken: token)),
+        Retry,
         new("retry-alike", "Retry all with this cause", "Tries the steps of all open incidents with the same cause again, in every run.",
-            run => run.Incidents > 0, (runtime, run, token) => runtime.RetryAsync(run, cancellationToken: token)) { IncludesAlike = true },
-        new("skip", "Skip", "Lets the steps of open incidents count as done.", run => run.Incidents > 0,
-            (runtime, run, token) => runtime.SkipAsync(run, cancellationToken: token)),
-        new("pause", "Pause", "Starts no further step; what runs now ends first.", run => !run.IsOver && !run.IsPaused,
-            (runtime, run, token) => runtime.PauseAsync(run, token)),
-        new("resume", "Resume", "Continues after a pause.", run => run.IsPaused, (runtime, run, token) => runtime.ResumeAsync(run, token)),
+            run => run.Incidents > 0) { IncludesAlike = true },
+        new("skip", "Skip", "Lets the steps of open incidents count as done.", run => run.Incidents > 0),
+        new("pause", "Pause", "Starts no further step; what runs now ends first.", run => !run.IsOver && !run.IsPaused),
+        new("resume", "Resume", "Continues after a pause.", run => run.IsPaused),
         new("cancel", "Cancel",
             "Ends the run and its child runs after their clean-ups, and releases its locks. A restore first reaches a safe point.",
-            run => !run.IsOver, (runtime, run, token) => runtime.CancelAsync(run, token)),
+            run => !run.IsOver),
         ForceCancel,
         Dismiss,
     ];

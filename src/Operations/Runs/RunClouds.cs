@@ -1,7 +1,7 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 
-namespace Masterplan.Host.Clusters.Runs;
+namespace Masterplan.Operations.Runs;
 
 /// <summary>Finds the cloud of runs whose name lacks it: those of schedules and of earlier releases.</summary>
 internal sealed class RunClouds(ClusterRegistry registry, ResourceLedger ledger, HostSetup host)

@@ -3,7 +3,7 @@ using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Runs;
+namespace Masterplan.Operations.Runs;
 
 /// <summary>Deletes a finished run with the children that it has waited for, and with its list of changes.</summary>
 internal sealed class RunDeletion(IWorkflowInstances instances, ChangeLog changes)

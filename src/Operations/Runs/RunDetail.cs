@@ -1,7 +1,7 @@
 using Masterplan.Activities.Frames;
 using Masterplan.Activities.Runbooks;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Activities;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Authoring;
@@ -10,7 +10,7 @@ using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Execution;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Runs;
+namespace Masterplan.Operations.Runs;
 
 internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IReadOnlyList<Incident> Incidents,
     IReadOnlyList<string> Changes)
@@ -115,7 +115,7 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
 
     /// <summary>The node, else the cluster, else the workflow.</summary>
     public static string NodeOf(WorkflowInstance instance) =>
-        Input(instance, "Node") ?? RunLine.ClusterOf(instance) ?? Input(instance, RunInput.ClusterName) ?? instance.DefinitionId;
+        Input(instance, "Node") ?? RunLine.OwnClusterOf(instance) ?? Input(instance, RunInput.ClusterName) ?? instance.DefinitionId;
 
     public static string? Input(WorkflowInstance instance, string name) =>
         instance.Input.TryGetValue(name, out var value) && value?.ToString() is { Length: > 0 } text ? text : null;
@@ -154,7 +154,7 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
         var isUnderWay = execution.Status == ActivityStatus.Running;
         return new RunStep
         {
-            Node = Text(journal, Turn.NodeKey) ?? node,
+            Node = Text(journal, Turn.NodeKey) ?? RunStep.PlaceOf(Text(journal, Turn.ClusterKey), node),
             Name = execution.DisplayName,
             Status = execution.Status.ToString().ToLowerInvariant(),
             StartedAt = execution.StartedAt,
@@ -196,6 +196,10 @@ internal sealed record RunStep
         StringComparer.Ordinal);
 
     public static bool IsStep(string activityType) => !Structure.Contains(activityType);
+
+    /// <summary>The cluster that a step or its loop names, unless the place of its run is a node of that cluster.</summary>
+    public static string PlaceOf(string? cluster, string ofRun) =>
+        cluster is null || ofRun.StartsWith($"{cluster}-", StringComparison.Ordinal) && char.IsAsciiDigit(ofRun[^1]) ? ofRun : cluster;
 
     /// <summary>The node, or the cluster's name.</summary>
     public required string Node { get; init; }

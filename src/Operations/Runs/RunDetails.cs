@@ -1,8 +1,8 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Runs;
+namespace Masterplan.Operations.Runs;
 
 /// <summary>Reads a run with all its changes: its own, and those of the operations that it has started.</summary>
 internal sealed class RunDetails(

@@ -1,13 +1,13 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Setup;
+using Masterplan.Activities.Reservations;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Activities.Scheduling;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Runs;
+namespace Masterplan.Operations.Runs;
 
 /// <summary>The status is <c>under way</c>, <c>interrupted</c> (no process executes the run), <c>suspended</c> (an incident is open),
 /// <c>paused</c>, <c>succeeded</c>, <c>failed</c> or <c>cancelled</c>. Incidents of child runs count too.</summary>
@@ -34,6 +34,10 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
     /// <summary>For an operation that another run has started: the outermost of those runs.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Root { get; init; }
+
+    /// <summary>For a run that has worked on several clusters: all of them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Clusters { get; init; }
 
     /// <summary>A scheduled run that found no cluster to work on.</summary>
     public bool IsIdle { get; init; }
@@ -93,6 +97,11 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
     public bool MayUse(LockHolding holding) =>
         DisruptionLock.IsOf(Id, holding.Owner) || ClusterWorkflows.Ids.Contains(Definition);
 
+    /// <summary>The cluster on which these steps have failed. The subject of an incident is a cluster, or one of its nodes.</summary>
+    public string? ClusterOf(IEnumerable<Incident> incidents) => (Clusters ?? [])
+        .Where(cluster => incidents.Any(incident => $"{incident.Subject}-".StartsWith($"{cluster}-", StringComparison.Ordinal)))
+        .MaxBy(cluster => cluster.Length) ?? Cluster;
+
     public RunLine At(HostSetup host) => Status == UnderWay && host.IsIdle ? this with { Status = Interrupted } : this;
 
     public static RunLine Of(WorkflowInstance run, int incidents)
@@ -146,6 +155,11 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
         var isCorrelated = run.Tags.Count == 0 || run.Tags.Contains(run.CorrelationId);
         return isCorrelated ? run.CorrelationId : run.Tags[0];
     }
+
+    /// <summary>Null for a run that was started for no cluster, whichever it has worked on since.</summary>
+    public static string? OwnClusterOf(WorkflowInstance run) => run.CorrelationId is null ? null : ClusterOf(run);
+
+    public static IReadOnlyList<string>? SeveralClustersOf(WorkflowInstance run) => run.Tags.Count > 1 ? run.Tags : null;
 
     /// <summary>Leaves out child runs, and runs that notify webhooks unless the filter names their workflow.</summary>
     public static InstanceFilter Listed(InstanceFilter filter) => filter with

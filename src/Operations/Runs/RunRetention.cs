@@ -1,14 +1,21 @@
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Json;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Runs;
+namespace Masterplan.Operations.Runs;
+
+/// <summary>Records that last as long as their runs.</summary>
+internal interface IRecordsOfRuns
+{
+    Task DeleteOldAsync(CancellationToken token);
+}
 
 internal sealed class RunRetention(IWorkflowInstances instances, RunDetails details, RunDeletion deletion, TimeProvider clock,
-    RetentionSettings settings, FrequentBackupRuns frequent, ILogger<RunRetention> log) : BackgroundService
+    RetentionSettings settings, FrequentBackupRuns frequent, IEnumerable<IRecordsOfRuns> records, ILogger<RunRetention> log)
+    : BackgroundService
 {
     private const int Batch = 100;
 
@@ -24,6 +31,8 @@ internal sealed class RunRetention(IWorkflowInstances instances, RunDetails deta
             await DeleteAsync(run, cancellationToken);
 
         await DeleteOldAsync(isIdle: false, settings.Days, cancellationToken);
+        foreach (var kind in records)
+            await kind.DeleteOldAsync(cancellationToken);
     }
 
     private async Task DeleteOldAsync(bool isIdle, int days, CancellationToken cancellationToken)

@@ -2,7 +2,7 @@ using System.Threading.Channels;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Execution;
 
-namespace Masterplan.Host.Clusters.Runs;
+namespace Masterplan.Operations.Runs;
 
 /// <summary>Wakes a reader after events. All events since its last wait count as one.</summary>
 internal sealed class RunSignal : IAsyncDisposable

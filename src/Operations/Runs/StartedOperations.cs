@@ -4,7 +4,7 @@ using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Runs;
+namespace Masterplan.Operations.Runs;
 
 /// <summary>An operation that a step starts is a run of its own, with that step as its key.</summary>
 internal static class StartedOperations

@@ -1,16 +1,17 @@
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Clusters.Triggers;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Runs.Reservations;
+using Masterplan.Operations.Setup;
+using Masterplan.Operations.Steering;
+using Masterplan.Operations.Triggers;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Execution.Triggers;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Schedules;
+namespace Masterplan.Operations.Schedules;
 
 /// <summary>Lists and steers the schedules of published workflows, and the triggers of specs.</summary>
 internal sealed class ScheduleBoard(
@@ -18,7 +19,7 @@ internal sealed class ScheduleBoard(
     IWorkflowDefinitions definitions,
     SpecTriggers triggers,
     IWorkflowInstances instances,
-    IWorkflowRuntime runtime,
+    RunStarting starting,
     HostSetup host)
 {
     public async Task<IReadOnlyList<ScheduleLine>> ListAsync(CancellationToken cancellationToken)
@@ -58,12 +59,14 @@ internal sealed class ScheduleBoard(
     }
 
     /// <summary>Starts the workflow as its schedule does, even if that is paused. Returns the run's id.</summary>
-    public async Task<string> RunNowAsync(string name, LossConsent? accepted, CancellationToken cancellationToken)
+    public async Task<string> RunNowAsync(Requester requester, string name, LossConsent? accepted, CancellationToken cancellationToken)
     {
         if (await FindTriggerAsync(name, cancellationToken) is { } trigger)
         {
             AuditTrail.Describe($"Run the trigger '{name}' now");
-            return await triggers.RunNowAsync(trigger, accepted, cancellationToken);
+            var fired = await starting.OnceAsync(
+                requester, async () => new([await triggers.RunNowAsync(trigger, accepted, CancellationToken.None)]));
+            return fired.Run;
         }
 
         var (id, schedule) = await FindAsync(name, cancellationToken);
@@ -72,7 +75,8 @@ internal sealed class ScheduleBoard(
         if (accepted is not null)
             start.Input[LossApprovals.ConsentKey] = $"{accepted}";
 
-        return await runtime.StartAsync(start, cancellationToken);
+        var started = await starting.StartAsync(requester, new RunRequest(start), cancellationToken);
+        return started.Run;
     }
 
     public static StartRequest StartOf(WorkflowSchedule schedule) => new(schedule.DefinitionId)

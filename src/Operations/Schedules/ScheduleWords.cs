@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Masterplan.Host.Clusters.Schedules;
+namespace Masterplan.Operations.Schedules;
 
 /// <summary>Puts the rule of a schedule into words.</summary>
 internal static partial class ScheduleWords

@@ -1,28 +1,29 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Plans;
-using Masterplan.Host.Clusters.Schedules;
-using Masterplan.Host.Clusters.Steering;
-using Masterplan.Host.Clusters.Triggers;
-using Masterplan.Host.Elsa.Definitions;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Plans;
+using Masterplan.Operations.Runs.Reservations;
+using Masterplan.Operations.Steering;
+using Masterplan.Operations.Triggers;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Activities.Scheduling;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Json;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Operations.Schedules;
 
 /// <summary>Starts a trigger's workflow with the checks of `run`, or an operation as an operator.</summary>
-internal sealed class TriggerStarter(IServiceProvider services, AuditLog audit)
+internal sealed class TriggerStarter(IServiceProvider services, TimeProvider clock)
     : ITriggerStarter
 {
+    /// <summary>The audit log names a spec's trigger with this word and its id.</summary>
+    public const string Prefix = "trigger";
+
     public async Task CheckAsync(ClusterSpec spec, ClusterSpec? current, CancellationToken cancellationToken)
     {
         // A workflow that was retracted since must not block other changes of the spec.
@@ -91,7 +92,7 @@ internal sealed class TriggerStarter(IServiceProvider services, AuditLog audit)
         }
 
         var start = await PrepareAsync(trigger.Spec, cluster, occurrence, cancellationToken);
-        await OwnStartCheck.PassAsync(services, start.DefinitionVersionId!, cluster, cancellationToken);
+        await UsersWorkflows.CheckNamesAsync(services, start, cluster, cancellationToken);
         if (accepted is null)
             start.Input[UsersRuns.UnconfirmedKey] = true;
         else
@@ -101,14 +102,11 @@ internal sealed class TriggerStarter(IServiceProvider services, AuditLog audit)
         if (occurrence?.Finding is { } finding)
             what += $" for the finding '{finding}'";
 
-        // A refused start is repeated until the other run ends, so only the accepted one is recorded.
-        var entry = new AuditEntry { At = audit.Now, Who = caller, What = what, Outcome = "done" };
         try
         {
-            var runtime = Get<IWorkflowRuntime>();
-            var run = await runtime.StartAsync(start with { IdempotencyKey = key }, cancellationToken);
-            await audit.AddAsync(entry with { Cluster = cluster, Run = run });
-            return new(run);
+            var request = new RunRequest(start with { IdempotencyKey = key });
+            var started = await Get<RunStarting>().StartAsync(new Requester.Automation(caller, what), request, cancellationToken);
+            return new(started.Run);
         }
         catch (AlreadyRunningException busy)
         {
@@ -124,12 +122,13 @@ internal sealed class TriggerStarter(IServiceProvider services, AuditLog audit)
         {
             var declared = await Get<WorkflowWalk>().InputsOfAsync(operation, cancellationToken);
             var input = RunInputReader.Read(operation, declared, InputsOf(operation, trigger.Spec, occurrence: null), cluster);
-            await Get<ClusterRuns>().CheckAloneAsync(operation, input, isAdmin: false, cancellationToken);
+            await Get<StartChecks>().CheckAloneAsync(operation, input, isAdmin: false, cancellationToken);
             return [await previews.ReadAsync(operation, input, cancellationToken)];
         }
 
         var start = await PrepareAsync(trigger.Spec, cluster, occurrence: null, cancellationToken);
-        await OwnStartCheck.PassAsync(services, start.DefinitionVersionId!, cluster, cancellationToken);
+        await UsersWorkflows.CheckNamesAsync(services, start, cluster, cancellationToken);
+        await Get<StartChecks>().CheckClustersAsync([cluster], cancellationToken);
         var own = await previews.ReadAsync(start, cancellationToken);
         return [own, .. own.OtherClusters];
     }
@@ -151,20 +150,20 @@ internal sealed class TriggerStarter(IServiceProvider services, AuditLog audit)
         };
         request.Input[ScheduleFiring.InputKey] = FiringOf(occurrence) with { SkippedBecause = reason };
 
-        var runtime = Get<IWorkflowRuntime>();
-        return await audit.AroundStartAsync(
-            CallerOf(trigger), $"Skip '{name}'", cluster, () => runtime.StartAsync(request, cancellationToken));
+        var asker = new Requester.Automation(CallerOf(trigger), $"Skip '{name}'");
+        var skipped = await Get<RunStarting>().StartAsync(asker, new RunRequest(request), cancellationToken);
+        return skipped.Run;
     }
 
-    private static string CallerOf(ClusterTrigger trigger) => $"{RunStarters.Trigger} {trigger.Id}";
+    private static string CallerOf(ClusterTrigger trigger) => $"{Prefix} {trigger.Id}";
 
     private string KeyOf(ClusterTrigger trigger, Occurrence? occurrence) =>
-        $"{CallerOf(trigger)} {occurrence?.At ?? audit.Now:O} {occurrence?.Finding}";
+        $"{CallerOf(trigger)} {occurrence?.At ?? clock.GetUtcNow():O} {occurrence?.Finding}";
 
     /// <summary>A finding has no time at which it is due.</summary>
     private ScheduleFiring FiringOf(Occurrence occurrence)
     {
-        var now = audit.Now;
+        var now = clock.GetUtcNow();
         return new(occurrence.At, now, IsLate: occurrence.Finding is null && now - occurrence.At > ScheduleFiring.Grace);
     }
 
@@ -173,7 +172,7 @@ internal sealed class TriggerStarter(IServiceProvider services, AuditLog audit)
 
     private async Task CheckAsync(TriggerSpec trigger, string cluster, CancellationToken cancellationToken)
     {
-        var example = trigger.Finding.Length == 0 ? null : new Occurrence(audit.Now, trigger.Finding, "node");
+        var example = trigger.Finding.Length == 0 ? null : new Occurrence(clock.GetUtcNow(), trigger.Finding, "node");
         if (Operation.Find(trigger.Workflow) is not { } operation)
         {
             await PrepareAsync(trigger, cluster, example, cancellationToken);
@@ -210,7 +209,7 @@ internal sealed class TriggerStarter(IServiceProvider services, AuditLog audit)
     {
         try
         {
-            return await OwnRunEndpoint.FindAsync(services, name, cancellationToken);
+            return await UsersWorkflows.FindAsync(services, name, cancellationToken);
         }
         catch (ConfigurationException) when (Operation.All.Any(operation => operation.Command == name))
         {

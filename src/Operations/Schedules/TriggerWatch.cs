@@ -1,11 +1,11 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Notifications;
-using Masterplan.Host.Clusters.Status;
-using Masterplan.Host.Clusters.Triggers;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Monitoring.Notifications;
+using Masterplan.Operations.Monitoring.Status;
+using Masterplan.Operations.Setup;
+using Masterplan.Operations.Triggers;
 
-namespace Masterplan.Host.Clusters.Schedules;
+namespace Masterplan.Operations.Schedules;
 
 /// <summary>Looks at the clock and at the findings for the triggers in the clusters' specs.</summary>
 internal sealed class TriggerWatch(

@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Web;
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Host.Setup;
+namespace Masterplan.Operations.Setup;
 
 /// <summary>
 /// An address as https://www.rabbitmq.com/docs/uri-query-parameters describes it.

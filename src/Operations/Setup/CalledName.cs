@@ -1,4 +1,4 @@
-namespace Masterplan.Host.Setup;
+namespace Masterplan.Operations.Setup;
 
 /// <summary>The words with which a shell starts this program: its name or path, or <c>dotnet</c> and its library.</summary>
 internal sealed record CalledName(params IReadOnlyList<string> Words)

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Records;
 
-namespace Masterplan.Host.Setup;
+namespace Masterplan.Operations.Setup;
 
 /// <summary>A cloud is "rehearsal" or "exoscale", as in the option --cloud. Null means that it is not known.</summary>
 internal static class CloudName

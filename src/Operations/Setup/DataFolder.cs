@@ -1,7 +1,7 @@
 using Masterplan.Activities.Steps;
 using Masterplan.Rehearsal.Virtual;
 
-namespace Masterplan.Host.Setup;
+namespace Masterplan.Operations.Setup;
 
 /// <summary>One process at a time works on the folder, and answers the others on a socket.</summary>
 public sealed class DataFolder

@@ -4,7 +4,7 @@ using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Store;
 
-namespace Masterplan.Host.Setup;
+namespace Masterplan.Operations.Setup;
 
 /// <summary>docs/reference/command-line.md lists them.</summary>
 internal static class ExitCodes

@@ -4,7 +4,7 @@ using Masterplan.Activities.Steps;
 using Tomlyn;
 using Tomlyn.Model;
 
-namespace Masterplan.Host.Setup;
+namespace Masterplan.Operations.Setup;
 
 /// <summary>The accounts of Exoscale's own command line, exo. Its keys are not case-sensitive.</summary>
 internal static class ExoAccounts

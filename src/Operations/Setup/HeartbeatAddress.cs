@@ -1,6 +1,6 @@
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Host.Setup;
+namespace Masterplan.Operations.Setup;
 
 /// <summary>Where a server reports that it works. The address is a secret, because anybody who has it can hide an outage.</summary>
 internal sealed record HeartbeatAddress(Uri Url)

@@ -1,7 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Host.Setup;
+namespace Masterplan.Operations.Setup;
 
 internal static class ListenAddress
 {

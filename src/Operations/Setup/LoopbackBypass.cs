@@ -1,4 +1,4 @@
-namespace Masterplan.Host.Setup;
+namespace Masterplan.Operations.Setup;
 
 /// <summary>A rehearsal uses many addresses of loopback. No proxy reaches them, and no_proxy cannot name a range.</summary>
 internal sealed class LoopbackBypass(IWebProxy proxy) : IWebProxy

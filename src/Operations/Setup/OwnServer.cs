@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Primitives;
 
-namespace Masterplan.Host.Setup;
+namespace Masterplan.Operations.Setup;
 
 /// <summary>Answers requests of this process without a network, which would take longer to start than most commands run.</summary>
 internal sealed class OwnServer : IServer, IHttpRequestBodyDetectionFeature

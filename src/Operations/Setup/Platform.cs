@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using Masterplan.Activities.Steps;
 using Microsoft.Win32.SafeHandles;
 
-namespace Masterplan.Host.Setup;
+namespace Masterplan.Operations.Setup;
 
 /// <summary>A host needs Linux. A client of a server does not.</summary>
 internal static class Platform

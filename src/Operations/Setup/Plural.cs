@@ -1,4 +1,4 @@
-namespace Masterplan.Host.Setup;
+namespace Masterplan.Operations.Setup;
 
 internal static class Plural
 {

@@ -1,4 +1,4 @@
-namespace Masterplan.Host.Setup;
+namespace Masterplan.Operations.Setup;
 
 /// <summary>
 /// Keeps text from steering a terminal or forging lines. A control character is written as in JSON, so a line of JSON keeps its values.

@@ -4,7 +4,7 @@ using Masterplan.Activities.Steps;
 using Masterplan.Rehearsal.Nodes.Client;
 using Masterplan.Rehearsal.Processes;
 
-namespace Masterplan.Host.Setup;
+namespace Masterplan.Operations.Setup;
 
 /// <summary>Each setting may also be in a file that NAME_FILE names, as container secrets are.</summary>
 internal static class Settings

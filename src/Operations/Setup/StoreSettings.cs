@@ -3,7 +3,7 @@ using Masterplan.Runtime.Json;
 using Masterplan.Runtime.Store.Engines.Postgres;
 using Microsoft.Extensions.Configuration;
 
-namespace Masterplan.Host.Setup;
+namespace Masterplan.Operations.Setup;
 
 /// <summary>Without PostgreSQL, one host keeps everything in SQLite. Without RabbitMQ, hosts poll the database.</summary>
 public sealed record StoreSettings(string? Postgres, Uri? RabbitMq)

@@ -2,7 +2,7 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Host.Setup;
+namespace Masterplan.Operations.Setup;
 
 /// <summary>Reads the files and streams that users hand in, up to a limit. A pipe has no length, and may never end.</summary>
 internal static class UserInput

@@ -1,11 +1,11 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Bootstrap;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Bootstrap;
+using Masterplan.Operations.Setup;
 
-namespace Masterplan.Host.Clusters.Steering;
+namespace Masterplan.Operations.Steering;
 
 /// <summary>These checks precede the start of every operation, so that bad input changes nothing.</summary>
 internal sealed class ClusterChecks(

@@ -1,33 +1,81 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Clusters.Steering;
-using Masterplan.Host.Elsa.Definitions;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Runs.Reservations;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Elsa.Runs;
+namespace Masterplan.Operations.Steering;
 
-/// <summary>To steer a run, a caller needs the clusters that it has worked on, and those that its workflow names.</summary>
-internal sealed class RunAccess(UsersRuns runs, IWorkflowDefinitions definitions, ClusterRegistry registry) : IRunAccess
+/// <summary>
+/// The rights that a request needs. A start needs the cluster of its input, and those that the workflow names.
+/// Steering needs the clusters that the run has worked on too.
+/// </summary>
+internal sealed class RunAccess(
+    UsersRuns runs, IWorkflowDefinitions definitions, ClusterRegistry registry, Release release, WorkflowAccess workflows)
 {
+    /// <summary>By the ID of a published version, because reading it would cost each request a seventh of its time.</summary>
+    private readonly ConcurrentDictionary<string, (long Changes, List<string> Clusters)> _named = new(StringComparer.Ordinal);
+
+    /// <summary>Throws if the requester may not start the run. Returns the clusters that the run is known to work on.</summary>
+    public async Task<List<string>> RequireStartAsync(Requester requester, StartRequest start, CancellationToken cancellationToken)
+    {
+        if (requester is Requester.Sender { Endpoint: null, IsAdmin: false } sender)
+            await RequireEntryAsync(sender, start, cancellationToken);
+
+        var isShipped = release.Find(start.DefinitionId) is not null;
+        var named = isShipped ? [] : await NamedAsync(start, cancellationToken);
+        var clusters = named.Prepend(new RunInput(start.Input).Cluster).Where(name => name.Length > 0).Distinct().ToList();
+        var servesAll = isShipped && (clusters.Count == 0 || Operation.Find(start.DefinitionId) is null);
+        Caller.Require(servesAll ? [""] : clusters);
+        return clusters;
+    }
+
     /// <summary>Throws if the current request may not steer the run. An unknown run passes, because nothing can be done to it.</summary>
     public async Task RequireAsync(string run, CancellationToken cancellationToken)
     {
-        if (Caller.Current is { Clusters: not null })
-            Caller.Require(await ClustersOfAsync(run, cancellationToken));
+        if (await RefusalAsync(Caller.Current, run, cancellationToken) is { } refusal)
+            throw new ForbiddenException(refusal);
     }
 
-    public async Task<bool> MaySteerAsync(string run, CancellationToken cancellationToken)
+    /// <summary>Why this caller may not steer the run. Null if they may.</summary>
+    public async Task<string?> RefusalAsync(Caller? caller, string run, CancellationToken cancellationToken)
     {
-        if (Caller.Current is not { Clusters: not null } caller)
-            return true;
+        if (caller?.Clusters is null)
+            return null;
 
         var clusters = await ClustersOfAsync(run, cancellationToken);
-        return clusters.TrueForAll(cluster => caller.RefusalOf(cluster) is null);
+        return clusters.Select(caller.RefusalOf).OfType<string>().FirstOrDefault();
     }
+
+    /// <summary>Without an endpoint, the sender chooses the version and the step at which the run begins.</summary>
+    private async Task RequireEntryAsync(Requester.Sender sender, StartRequest start, CancellationToken cancellationToken)
+    {
+        var workflow = await FindAsync(start, cancellationToken);
+        if (workflow is not null)
+            await workflows.CheckStartAsync(sender.User, workflow, start.TriggerActivityId, cancellationToken);
+    }
+
+    private async Task<List<string>> NamedAsync(StartRequest start, CancellationToken cancellationToken)
+    {
+        var changes = definitions.Changes;
+        if (_named.TryGetValue(start.DefinitionVersionId ?? "", out var known) && known.Changes == changes)
+            return known.Clusters;
+
+        var workflow = await FindAsync(start, cancellationToken);
+        var clusters = ClusterSteps.Named(workflow?.Document["root"]).ToList();
+        if (workflow is { IsPublished: true })
+            _named[workflow.Id] = (changes, clusters);
+        return clusters;
+    }
+
+    private Task<WorkflowDefinition?> FindAsync(StartRequest start, CancellationToken cancellationToken) =>
+        start.DefinitionVersionId is { } version
+            ? definitions.FindByVersionIdAsync(version, cancellationToken)
+            : definitions.FindAsync(start.DefinitionId, VersionOptions.Published, cancellationToken);
 
     /// <summary>An empty name stands for all clusters.</summary>
     private async Task<List<string>> ClustersOfAsync(string run, CancellationToken cancellationToken)

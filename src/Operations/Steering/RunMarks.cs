@@ -1,11 +1,11 @@
 using System.Net.Http.Json;
 using Masterplan.Activities.Composition;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 using Masterplan.Rehearsal.Latencies;
 using Masterplan.Rehearsal.Processes;
 
-namespace Masterplan.Host.Clusters.Steering;
+namespace Masterplan.Operations.Steering;
 
 /// <summary>Records where in the rehearsal's log of waits a run began.</summary>
 internal static class RunMarks

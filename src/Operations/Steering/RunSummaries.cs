@@ -1,16 +1,16 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Composition;
 using Masterplan.Activities.Drills;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Backups;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Clusters.Webhooks;
-using Masterplan.Host.Setup;
+using Masterplan.Activities.Reservations;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Backups;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Runs.Webhooks;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Steering;
+namespace Masterplan.Operations.Steering;
 
 internal sealed class RunSummaries(
     IServiceProvider services,
@@ -41,6 +41,7 @@ internal sealed class RunSummaries(
             Version = run.Does(Duties.ChangeVersion)
                 ? (await registry.FindAsync(run.CorrelationId ?? "", cancellationToken))?.Version
                 : null,
+            FailedCluster = run.Tags.Count > 1 ? (detail.Run with { Clusters = run.Tags }).ClusterOf(detail.Open) : null,
             Blocked = detail.Blocked,
             Missed = detail.Missed,
             Problem = detail.Problem,

@@ -1,31 +1,95 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Webhooks;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Runs.Reservations;
+using Masterplan.Operations.Runs.Webhooks;
+using Masterplan.Operations.Setup;
+using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Json;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Steering;
+namespace Masterplan.Operations.Steering;
 
-/// <summary>
-/// The only way to start a cluster's workflows: checked first, and never beside a conflicting run.
-/// </summary>
-internal sealed class ClusterRuns(
+/// <summary>What must hold before a run starts. Plans make the same checks.</summary>
+internal sealed class StartChecks(
     IServiceProvider services,
-    IWorkflowRuntime runtime,
     IWorkflowInstances instances,
     HostSetup host,
     ClusterChecks checks,
     WebhookAddress webhooks,
     ActiveRuns active)
 {
+    /// <summary>Without a cluster, some operations look for the clusters that are due.</summary>
+    public static bool IsOperationOfCluster(StartRequest start) =>
+        Operation.Find(start.DefinitionId) is { } operation
+        && !start.IsSkipped
+        && !(operation.ServesAll && new RunInput(start.Input).Cluster.Length == 0);
+
+    /// <summary>Throws if the run may not start. An operation's request gets its name, and the workflows that exclude it.</summary>
+    public async Task<StartRequest> AdmitAsync(
+        StartRequest start, IEnumerable<string> clusters, bool isAdmin, CancellationToken cancellationToken)
+    {
+        if (start.IsSkipped)
+            return start;
+
+        var input = new RunInput(start.Input);
+        if (IsOperationOfCluster(start))
+        {
+            await CheckAsync(start.DefinitionId, input, isAdmin, cancellationToken);
+            return await OfClusterAsync(start, isAdmin, cancellationToken);
+        }
+
+        if (Operation.Find(start.DefinitionId) is not null)
+            Refuse(start.DefinitionId, webhooks.Faults(input.Webhook));
+        await CheckClustersAsync(clusters, cancellationToken);
+        return start;
+    }
+
+    /// <summary>Refuses clusters that this host cannot work on, or whose records are old. A workflow may create the unknown ones.</summary>
+    public async Task CheckClustersAsync(IEnumerable<string> clusters, CancellationToken cancellationToken)
+    {
+        foreach (var cluster in clusters)
+        {
+            var scope = new OperationScope(services, RunInput.Of(cluster), cancellationToken);
+            if (host.Cloud is null || await scope.FindAsync() is null)
+                continue;
+
+            await checks.UsableAsync(cluster, cancellationToken);
+            await scope.CheckRecordsAsync();
+        }
+    }
+
+    /// <summary>The active run that has the same input, or null.</summary>
+    public async Task<string?> FindSameAsync(StartRequest start, CancellationToken cancellationToken)
+    {
+        if (IsOperationOfCluster(start))
+        {
+            // The HTTP request and the consent to losses differ between two commands that ask for the same.
+            var asked = start.Input.Where(pair => pair.Key is not (HttpRequestData.InputKey or LossApprovals.ConsentKey));
+            return await SameAsync(start.DefinitionId, new(asked.ToDictionary()), cancellationToken);
+        }
+
+        var filter = new InstanceFilter { DefinitionId = start.DefinitionId, Status = WorkflowStatus.Running, RootsOnly = true };
+        foreach (var listed in (await instances.ListAsync(filter, cancellationToken)).Items)
+        {
+            var run = await instances.GetAsync(listed.Id, cancellationToken);
+            if (JsonNode.DeepEquals(JsonOf(run.Input), JsonOf(start.Input)))
+                return run.Id;
+        }
+
+        return null;
+
+        static JsonNode? JsonOf(IEnumerable<KeyValuePair<string, object?>> input) =>
+            JsonNode.Parse(RuntimeJson.Serialize(
+                input.ExceptBy([RunStarter.InputKey, LossApprovals.ConsentKey], pair => pair.Key).ToDictionary()));
+    }
+
+    /// <summary>The checks of an operation, which never starts beside a conflicting run.</summary>
     public async Task CheckAsync(
         string definitionId, RunInput input, bool isAdmin, CancellationToken cancellationToken)
     {
@@ -81,21 +145,7 @@ internal sealed class ClusterRuns(
         Refuse(operation.Id, faults);
     }
 
-    public void CheckForAll(string definitionId, RunInput input) =>
-        Refuse(definitionId, webhooks.Faults(input.Webhook));
-
-    public async Task<string> StartAsync(
-        StartRequest request, bool isAdmin, CancellationToken cancellationToken)
-    {
-        var ofCluster = await OfClusterAsync(request, isAdmin, cancellationToken);
-        var run = await runtime.StartAsync(ofCluster, cancellationToken);
-
-        var cloud = await host.Cloud!.Endpoint;
-        await RunMarks.WriteAsync(host.Folder, cloud, run, cancellationToken);
-        return run;
-    }
-
-    public async Task<StartRequest> OfClusterAsync(
+    private async Task<StartRequest> OfClusterAsync(
         StartRequest request, bool isAdmin, CancellationToken cancellationToken)
     {
         var scope = new OperationScope(services, new(request.Input), cancellationToken) { IsAdmin = isAdmin };
@@ -159,27 +209,6 @@ internal sealed class ClusterRuns(
         {
             Detail = takesSpec ? "It has another spec or other options." : "It has other options.",
         };
-    }
-
-    /// <summary>The run that an earlier request with this key started.</summary>
-    public async Task<string?> RepeatedAsync(
-        string idempotencyKey, RunInput input, CancellationToken cancellationToken)
-    {
-        var page = await instances.ListAsync(new() { IdempotencyKey = idempotencyKey }, cancellationToken);
-        if (page.Items is not [var known])
-            return null;
-
-        var earlier = await instances.GetAsync(known.Id, cancellationToken);
-        var isSame = input.Values.All(pair =>
-            earlier.Input.TryGetValue(pair.Key, out var value)
-            && RuntimeJson.Serialize(value) == RuntimeJson.Serialize(pair.Value));
-        if (isSame)
-            return known.Id;
-
-        var problem = "Its value came before with a request for something else, "
-            + $"which started run '{known.Id}'. "
-            + "Send another one.";
-        throw new ConfigurationException("The header Idempotency-Key", "", problem);
     }
 
     /// <summary>

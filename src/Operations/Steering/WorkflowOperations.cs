@@ -1,26 +1,24 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runs;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Runs.Reservations;
 using Masterplan.Runtime.Activities.Scheduling;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Steering;
+namespace Masterplan.Operations.Steering;
 
 /// <summary>Starts the operations that workflows ask for.</summary>
 internal sealed class WorkflowOperations(
     IWorkflowDefinitions definitions,
     IWorkflowInstances instances,
     IRunHistory history,
-    ClusterRuns runs,
+    RunStarting starting,
     UsersRuns usersRuns,
-    ILossApprovals losses,
-    AuditLog audit)
+    ILossApprovals losses)
     : IOperations
 {
     public static Operation Named(string id)
@@ -89,7 +87,6 @@ internal sealed class WorkflowOperations(
     private async Task<string> StartAsync(
         OperationRequest request, RunInput input, CancellationToken cancellationToken)
     {
-        await runs.CheckAsync(request.Operation, input, request.IsAdmin, cancellationToken);
 
         if (request.IsUnconfirmed)
             input.Values[UsersRuns.UnconfirmedKey] = true;
@@ -104,10 +101,8 @@ internal sealed class WorkflowOperations(
             IdempotencyKey = request.Key,
             Starter = request.Step is var (caller, _) ? await usersRuns.StarterOfAsync(caller, cancellationToken) : null,
         };
-        return await audit.AroundStartAsync(
-            request.Caller,
-            $"Start '{request.Operation}'",
-            request.Cluster,
-            () => runs.StartAsync(start, request.IsAdmin, cancellationToken));
+        var asker = new Requester.Automation(request.Caller, $"Start '{request.Operation}'") { IsAdmin = request.IsAdmin };
+        var started = await starting.StartAsync(asker, new RunRequest(start), cancellationToken);
+        return started.Run;
     }
 }

@@ -1,11 +1,11 @@
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Definitions;
 
-namespace Masterplan.Host.Clusters.Triggers;
+namespace Masterplan.Operations.Triggers;
 
 /// <summary>Finds the triggers and hooks whose workflow was retracted, deleted or lost.</summary>
 internal static class MissingWorkflows

@@ -1,18 +1,18 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Runs.Reservations;
 using Masterplan.Runtime.Activities.Scheduling;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Runs;
 using Microsoft.EntityFrameworkCore;
 
-namespace Masterplan.Host.Clusters.Triggers;
+namespace Masterplan.Operations.Triggers;
 
 /// <summary>One item of a spec's list <c>triggers</c>.</summary>
 internal sealed record ClusterTrigger(ClusterPlan Plan, TriggerSpec Spec, TriggerState State)
@@ -20,7 +20,7 @@ internal sealed record ClusterTrigger(ClusterPlan Plan, TriggerSpec Spec, Trigge
     public string Id => $"{Spec.Name}@{Plan.Name}";
 }
 
-/// <summary>Checks and starts workflows as the API does, which lies above.</summary>
+/// <summary>Checks and starts the workflows of triggers. The classes that do so lie above.</summary>
 internal interface ITriggerStarter
 {
     /// <summary>Refuses new and changed triggers whose workflows would not start.</summary>

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Specs;
 
-namespace Masterplan.Host.Clusters.Triggers;
+namespace Masterplan.Operations.Triggers;
 
 /// <summary>What is stored about one trigger of a spec, and the decisions that follow from it.</summary>
 internal sealed record TriggerState

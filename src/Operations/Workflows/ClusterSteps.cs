@@ -2,7 +2,7 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Runbooks;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Host.Elsa.Definitions;
+namespace Masterplan.Operations.Workflows;
 
 /// <summary>The steps of a definition that work on a cluster.</summary>
 internal static class ClusterSteps

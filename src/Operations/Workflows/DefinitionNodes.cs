@@ -1,7 +1,8 @@
 using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Json;
 
-namespace Masterplan.Host.Elsa.Definitions;
+namespace Masterplan.Operations.Workflows;
 
 internal static class DefinitionNodes
 {
@@ -15,11 +16,12 @@ internal static class DefinitionNodes
 
     public static bool IsTrigger(JsonObject activity) => TriggerFlag.IsSet(activity);
 
-    /// <summary>Null if the input is unset or computed.</summary>
+    /// <summary>Null if the input is unset or computed, as by a reference to an input, a variable or an output.</summary>
     public static string? Literal(JsonNode? input)
     {
         var expression = (input as JsonObject)?["expression"] as JsonObject;
-        return References.Text(expression?["type"]) == "Literal" ? expression!["value"]?.ToString() : null;
+        var text = References.Text(expression?["type"]) == "Literal" ? expression!["value"]?.ToString() : null;
+        return text is null || ValueReference.In(text).Any(reference => !reference.IsSecret) ? null : text;
     }
 }
 

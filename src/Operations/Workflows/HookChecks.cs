@@ -2,10 +2,9 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Runbooks;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Runtime.Definitions;
 
-namespace Masterplan.Host.Elsa.Definitions;
+namespace Masterplan.Operations.Workflows;
 
 /// <summary>Finds the steps of a hook that would wait for the very turn that waits for the hook.</summary>
 internal sealed class HookChecks(IServiceProvider services, CancellationToken token)

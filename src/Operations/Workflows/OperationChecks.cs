@@ -1,9 +1,9 @@
 using Masterplan.Activities.Steps;
 using Masterplan.Activities.Upgrades;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Json;
 
-namespace Masterplan.Host.Elsa.Definitions;
+namespace Masterplan.Operations.Workflows;
 
 /// <summary>Reads the written inputs of the step Run operation as its run will, and returns the reasons for a refusal.</summary>
 internal static class OperationChecks

@@ -1,9 +1,9 @@
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Elsa.Definitions;
+using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Json;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Operations.Workflows;
 
 /// <summary>Turns texts into the inputs that a user's own workflow declares.</summary>
 internal static class OwnInputs
@@ -53,6 +53,24 @@ internal static class OwnInputs
         WorkflowDefinition workflow, IReadOnlyDictionary<string, string> texts,
         List<ConfigurationFault> faults)
     {
+        var values = ConvertGiven(workflow, texts, faults);
+        var missing = ReferenceChecks.NeededInputs(workflow.Document)
+            .Except([.. texts.Keys, .. faults.Select(fault => fault.Path)], StringComparer.OrdinalIgnoreCase);
+        foreach (var input in Of(workflow).IntersectBy(missing, input => $"{input["name"]}"))
+        {
+            if (input["defaultValue"] is { } standard)
+                values[$"{input["name"]}"] = standard.DeepClone();
+            else
+                faults.Add(new($"{input["name"]}", "It is missing, and a step needs it."));
+        }
+
+        return values;
+    }
+
+    /// <summary>The same, without the inputs that the texts leave out.</summary>
+    public static JsonObject ConvertGiven(
+        WorkflowDefinition workflow, IReadOnlyDictionary<string, string> texts, List<ConfigurationFault> faults)
+    {
         var declared = Of(workflow);
         var values = new JsonObject();
         var names = declared.Count == 0 ? "none" : string.Join(", ", declared.Select(input => input["name"]));
@@ -66,18 +84,16 @@ internal static class OwnInputs
                 values[$"{input["name"]}"] = value;
         }
 
-        var missing = ReferenceChecks.NeededInputs(workflow.Document)
-            .Except([.. texts.Keys, .. faults.Select(fault => fault.Path)], StringComparer.OrdinalIgnoreCase);
-        foreach (var input in declared.IntersectBy(missing, input => $"{input["name"]}"))
-        {
-            if (input["defaultValue"] is { } standard)
-                values[$"{input["name"]}"] = standard.DeepClone();
-            else
-                faults.Add(new($"{input["name"]}", "It is missing, and a step needs it."));
-        }
-
         return values;
     }
+
+    /// <summary>The text from which a value of a run was converted.</summary>
+    public static string TextOf(object? value) => value switch
+    {
+        null => "",
+        string text => text,
+        _ => RuntimeJson.Serialize(value),
+    };
 
     private static IEnumerable<JsonObject> Declared(WorkflowDefinition workflow) =>
         RunInputReader.Offered(workflow.Document["inputs"] as JsonArray);

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Host.Elsa.Definitions;
+namespace Masterplan.Operations.Workflows;
 
 /// <summary>Finds the obvious changes in a 'For each node' that only reads. They would reach all nodes at once.</summary>
 internal static partial class ReadingChecks

@@ -1,39 +1,23 @@
 using System.Text.RegularExpressions;
 using Masterplan.Runtime.Activities.Http;
+using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Json;
 
-namespace Masterplan.Host.Elsa.Definitions;
+namespace Masterplan.Operations.Workflows;
 
 /// <summary>Finds references such as ${input:NAME} that would not get their value.</summary>
 internal static partial class ReferenceChecks
 {
     private const string Response = "Elsa." + nameof(WriteHttpResponse);
 
-    private static readonly string[] HttpSteps =
-        ["Elsa." + nameof(SendHttpRequest), "Elsa." + nameof(FlowSendHttpRequest), Response];
-
-    /// <summary>People see these inputs, so they take references to inputs and variables, but not to secrets.</summary>
-    private static readonly (string Type, string Input)[] ShownInputs =
-    [
-        ("Elsa.Fault", "message"),
-        ("Elsa.WriteLine", "text"),
-        ("Masterplan.FailRun", "message"),
-        ("Masterplan.Notify", "subject"),
-        ("Masterplan.Notify", "message"),
-        ("Masterplan.Notify", "cause"),
-        ("Masterplan.WaitForApproval", "subject"),
-        ("Masterplan.WaitForApproval", "plan"),
-        ("Masterplan.RunOperation", "inputs"),
-    ];
-
-    public static bool IsShown(string type, string input) => ShownInputs.Contains((type, input));
+    private static readonly string[] HttpRequests = ["Elsa." + nameof(SendHttpRequest), "Elsa." + nameof(FlowSendHttpRequest)];
 
     /// <summary>The inputs that a workflow's steps refer to.</summary>
     public static IEnumerable<string> NeededInputs(JsonObject document) =>
         from step in DefinitionNodes.All(document["root"])
         let type = $"{step["type"]}"
-        where type.StartsWith("Masterplan.", StringComparison.Ordinal) || HttpSteps.Contains(type)
+        where type.StartsWith("Masterplan.", StringComparison.Ordinal) || HttpRequests.Contains(type) || type == Response
         from input in step
         from reference in ReferencesOf(input.Value)
         where reference.Groups["source"].Value == "input"
@@ -42,11 +26,11 @@ internal static partial class ReferenceChecks
     /// <summary>For all but the general steps, in which such a mistake prevents publishing.</summary>
     public static IEnumerable<string> Warnings(JsonObject document, IActivityRegistry registry) =>
         from step in DefinitionNodes.All(document["root"])
-        let type = $"{step["type"]}"
-        where registry.Find(type) is not { } kind || !RunbookChecks.Covers(kind.ClrType)
+        let kind = registry.Find($"{step["type"]}")
+        where kind is not null && !RunbookChecks.Covers(kind.ClrType)
         from input in step
         from reference in ReferencesOf(input.Value).DistinctBy(one => one.Value)
-        let warning = WarningOf(reference, type, input.Key, document)
+        let warning = WarningOf(reference, kind, input.Key, step)
         where warning is not null
         select $"In the step '{DefinitionNodes.NameOf(step)}': {warning}";
 
@@ -67,21 +51,23 @@ internal static partial class ReferenceChecks
 
     private static MatchCollection ReferencesOf(JsonNode? input) => Reference().Matches(RunbookChecks.WrittenText(input) ?? "");
 
-    private static string? WarningOf(Match reference, string type, string input, JsonObject document)
+    private static string? WarningOf(Match reference, ActivityDescriptor kind, string input, JsonObject step)
     {
         var found = ValueReference.Alone(reference.Value);
-        var isShown = IsShown(type, input);
-        return (type, found) switch
-        {
-            (Response, { IsSecret: true }) => $"{found} stays text, because no secret is sent to a caller.",
-            _ when HttpSteps.Contains(type) => FaultOf(reference, document),
+        var descriptor = kind.Inputs.FirstOrDefault(one => one.JsonName == input);
+        var startsWorkflow = kind.Kind == ActivityKind.Trigger && DefinitionNodes.IsTrigger(step);
+        var use = descriptor is null || startsWorkflow ? ReferenceUse.None : InputReferences.UseOf(kind, descriptor);
+        if (use == ReferenceUse.None)
+            return found is null ? null : $"{found} stays text, because '{input}' takes no references. Use JavaScript or Liquid.";
 
-            // An operation's spec may name secrets.
-            ("Masterplan.RunOperation", { IsSecret: true }) => null,
-            (_, { IsSecret: true }) when isShown => $"{found} stays text, because people would see the secret.",
-            _ when isShown => FaultOf(reference, document),
-            (_, null) => null,
-            _ => $"{found} stays text, because '{input}' takes no references. Use JavaScript or Liquid.",
-        };
+        if (found is not { IsSecret: true } || HttpRequests.Contains(kind.TypeName))
+            return FaultOf(reference, step.Root.AsObject());
+
+        // A spec may name secrets.
+        if (kind.Name is "RunOperation" or "PlanCluster")
+            return null;
+
+        var reason = kind.TypeName == Response ? "no secret is sent to a caller" : "people would see the secret";
+        return $"{found} stays text, because {reason}.";
     }
 }

@@ -1,12 +1,11 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Records;
 using Masterplan.Activities.Runbooks;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Authoring;
 
-namespace Masterplan.Host.Elsa.Definitions;
+namespace Masterplan.Operations.Workflows;
 
 /// <summary>Mistakes in the general steps that a run would find late, or never. They prevent publishing.</summary>
 internal sealed partial class RunbookChecks(JsonObject document, JsonObject step, ActivityDescriptor kind)
@@ -88,7 +87,8 @@ internal sealed partial class RunbookChecks(JsonObject document, JsonObject step
 
         if (WrittenText(value) is not { } text)
             yield break;
-        if (input.Options is string[] choices && !choices.Contains(text.Trim().ToLowerInvariant()))
+        var isLiteral = DefinitionNodes.Literal(value) is not null;
+        if (input.Options is string[] choices && isLiteral && !choices.Contains(text.Trim().ToLowerInvariant()))
         {
             var allowed = string.Join(", ", choices.Except([""]));
             yield return $"'{input.DisplayName}' is '{text}', but must be one of {allowed}.";
@@ -103,8 +103,8 @@ internal sealed partial class RunbookChecks(JsonObject document, JsonObject step
 
     private string? OfReference(Match reference, InputDescriptor input)
     {
-        if (input.Name is nameof(NodeActivity.Node) or nameof(NodeActivity.Cluster))
-            return $"'{input.DisplayName}' takes no reference. Give it the expression type Input or Variable.";
+        if (InputReferences.UseOf(kind, input) == ReferenceUse.ByRuntime && StepValues.NamesSecret(reference.Value))
+            return $"'{input.DisplayName}' appears in journals, so it cannot take a secret.";
 
         return ReferenceChecks.FaultOf(reference, document);
     }

@@ -1,6 +1,6 @@
 using Masterplan.Runtime.Definitions;
 
-namespace Masterplan.Host.Elsa.Definitions.Shipped;
+namespace Masterplan.Operations.Workflows;
 
 /// <summary>A workflow as it comes with a release. Most commands need only its <c>Source</c>, so the rest is read on demand.</summary>
 internal sealed class ShippedWorkflow(string path, string json)

@@ -1,8 +1,8 @@
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Definitions;
 
-namespace Masterplan.Host.Elsa.Definitions;
+namespace Masterplan.Operations.Workflows;
 
 /// <summary>Finds triggers whose runs lack a cluster. The workflow can still run in other ways.</summary>
 internal static class TriggerWarnings

@@ -1,7 +1,7 @@
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Definitions;
 
-namespace Masterplan.Host.Elsa.Definitions;
+namespace Masterplan.Operations.Workflows;
 
 /// <summary>Which of these workflows starts which. A call whose target is computed is not known.</summary>
 internal sealed class WorkflowCalls(IEnumerable<JsonObject> documents)

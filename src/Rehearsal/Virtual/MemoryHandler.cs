@@ -21,6 +21,9 @@ public sealed class MemoryHandler(VirtualProcess process, HttpMessageHandler? re
             var body = request.Content is null ? [] : await request.Content.ReadAsByteArrayAsync(cancellationToken);
             await Task.Delay(MemoryNetwork.Latency, process.Clock, cancellationToken);
             var listener = await ConnectAsync(request.RequestUri!, cancellationToken);
+            if (process.Network.Substitute(request) is { } substitute)
+                return substitute;
+
             var exchange = new MemoryExchange(process, listener, request, body, _tls?.ClientCertificates?[0] as X509Certificate2);
             return await exchange.RunAsync(cancellationToken);
         }

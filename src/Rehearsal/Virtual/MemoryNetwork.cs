@@ -28,6 +28,9 @@ public sealed class MemoryNetwork
     /// <summary>Delays a request that was sent. It takes effect afterwards, even if its client has given up.</summary>
     public Func<HttpRequestMessage, Task> InTransit { get; set; } = _ => Task.CompletedTask;
 
+    /// <summary>An answer that a request gets in place of its server's. Null lets the request through.</summary>
+    public Func<HttpRequestMessage, HttpResponseMessage?> Substitute { get; set; } = _ => null;
+
     public bool IsQuiet => _open.Count == 0;
 
     public static string AddressOf(Uri url) => $"{url.Host}:{url.Port}";

@@ -7,7 +7,7 @@ namespace Masterplan.Rehearsal.Virtual;
 public static class SingleThread
 {
     private static readonly Lock Gate = new();
-    private static readonly Turn NextTurn = new();
+    private static readonly Slice NextSlice = new();
     private static VirtualClock[] _clocks = [];
     private static int _isQueued;
 
@@ -39,10 +39,10 @@ public static class SingleThread
     internal static void Wake()
     {
         if (Interlocked.Exchange(ref _isQueued, 1) == 0)
-            ThreadPool.UnsafeQueueUserWorkItem(NextTurn, preferLocal: false);
+            ThreadPool.UnsafeQueueUserWorkItem(NextSlice, preferLocal: false);
     }
 
-    private sealed class Turn : IThreadPoolWorkItem
+    private sealed class Slice : IThreadPoolWorkItem
     {
         public void Execute()
         {

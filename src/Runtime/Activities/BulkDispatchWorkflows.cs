@@ -101,6 +101,7 @@ public sealed class BulkDispatchWorkflows : Activity
             ["WorkflowOutput"] = end.WorkflowOutput ?? [],
             ["WorkflowStatus"] = end.WorkflowStatus.ToString(),
             ["WorkflowSubStatus"] = end.WorkflowSubStatus.ToString(),
+            ["Error"] = end.Cause ?? "",
         });
 
     private ValueTask OnPortCompletedAsync(ActivityCompletedContext completed) =>
@@ -159,7 +160,7 @@ public sealed class BulkDispatchWorkflows : Activity
             && IsConnected(context, "Canceled"))
             await context.CompleteActivityWithOutcomesAsync("Canceled");
         else
-            throw new ChildFailedException(Describe(context, progress));
+            throw ChildFailedException.Of(progress.Failed, Describe(context, progress));
     }
 
     private bool IsConnected(ActivityExecutionContext context, string outcome) =>
@@ -170,8 +171,9 @@ public sealed class BulkDispatchWorkflows : Activity
     {
         var runs = string.Join(", ", progress.Failed.Take(5).Select(end => $"'{end.WorkflowInstanceId}' ({end.WorkflowSubStatus})"));
         var more = progress.Failed.Count > 5 ? $" and {progress.Failed.Count - 5} more" : "";
+        var causes = progress.Failed.Select(end => end.Cause).OfType<string>().Distinct().Take(5).Select(cause => $" {cause}");
         return $"{progress.Failed.Count} of {progress.Total} runs of '{context.Get(WorkflowDefinitionId)}', which this step waits for, did "
-            + $"not succeed: {runs}{more}. Retry this step to start those again.";
+            + $"not succeed: {runs}{more}.{string.Concat(causes)} Retry this step to start those again.";
     }
 }
 
@@ -205,6 +207,13 @@ internal sealed record ChildEnd(
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? HandledFailure { get; init; }
+
+    /// <summary>The step at which the run has failed, and its error. Null unless the run has failed.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Cause { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool LacksApproval { get; init; }
 
     public bool IsFailed => WorkflowSubStatus is not WorkflowSubStatus.Finished;
 

@@ -25,7 +25,7 @@ internal class ChildDispatcher(RuntimeStore store, WorkflowGraphs graphs, Runtim
         var id = InstanceFactory.Hash($"{workflow.Id}|{context.Id}|{context.State.Retries}|{index}");
         var values = (input ?? []).ToDictionary(pair => pair.Key, pair => Values.Plain(pair.Value));
         values.TryAdd("ParentInstanceId", workflow.Id);
-        RunStarter.Set(values, RunStarter.Of(workflow));
+        RunStarter.Set(values, waits ? RunStarter.Of(workflow) : RunStarter.ToPassOn(context));
         if (waits && options.InheritedInput is { } inherit)
             foreach (var (name, value) in inherit(context, child.Inputs.Select(declared => declared.Name), values.Keys))
                 values.TryAdd(name, value);

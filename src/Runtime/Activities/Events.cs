@@ -51,13 +51,24 @@ public sealed class PublishEvent : CodeActivity
 
     public Input<object?> Payload { get; set; } = new(new Expression("Literal", null));
 
-    protected override void Execute(ActivityExecutionContext context)
+    protected override async ValueTask ExecuteAsync(ActivityExecutionContext context)
     {
         var workflow = context.WorkflowExecutionContext;
         var published = EventPublication.Of(
             EventName.Get(context), context.Get(Payload), context.Get(CorrelationId), context.Get(IsLocalEvent) ? workflow.Id : null);
-        workflow.Checkpoint.PublishedEvents.Add(
-            published with { Lineage = Lineage.Below(workflow, waits: false), Starter = RunStarter.Of(workflow) });
+
+        var audience = EventAudience.Everybody;
+        if (published.InstanceId is null && context.GetService<IRunRights>() is { } rights)
+            audience = await rights.AdmitEventAsync(workflow, published.Name, published.CorrelationId);
+        foreach (var refusal in audience.Refusals)
+            context.AddExecutionLogEntry("Warning", refusal);
+
+        workflow.Checkpoint.PublishedEvents.Add(published with
+        {
+            Lineage = Lineage.Below(workflow, waits: false),
+            Starter = RunStarter.ToPassOn(context),
+            Audience = audience.Runs,
+        });
     }
 }
 

@@ -45,14 +45,31 @@ public abstract class WorkflowDispatch : Activity
         context.WorkflowExecutionContext.NoteHandledFailure(end.HandledFailure);
         OnEnded(context, end);
         if (end.IsFailed)
-            throw new ChildFailedException(
-                $"Run '{end.WorkflowInstanceId}' of '{context.Get(WorkflowDefinitionId)}', which this step waits for, ended "
-                    + $"as {end.WorkflowSubStatus}. Retry this step to start it again.");
+        {
+            var run = $"Run '{end.WorkflowInstanceId}' of '{context.Get(WorkflowDefinitionId)}', which this step waits for";
+            var ending = $"{run}, ended as {end.WorkflowSubStatus}. {end.Cause}".TrimEnd();
+            throw ChildFailedException.Of([end], $"{ending} Retry this step to start it again.");
+        }
+
         await context.CompleteActivityAsync();
     }
 }
 
-public sealed class ChildFailedException(string message) : RuntimeException(message);
+public sealed class ChildFailedException(string message) : RuntimeException(message)
+{
+    /// <summary>The cause of an incident whose awaited run has ended without its approval.</summary>
+    internal const string NotApproved = "not-approved";
+
+    internal bool LacksApproval => Data["Cause"] is NotApproved;
+
+    internal static ChildFailedException Of(List<ChildEnd> failed, string message)
+    {
+        var exception = new ChildFailedException(message);
+        if (failed.Exists(end => end.LacksApproval))
+            exception.Data["Cause"] = NotApproved;
+        return exception;
+    }
+}
 
 [Activity("Elsa", "Composition", "Create a new workflow instance of the specified workflow and dispatch it for execution.")]
 public sealed class DispatchWorkflow : WorkflowDispatch

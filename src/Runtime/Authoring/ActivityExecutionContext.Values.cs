@@ -40,6 +40,12 @@ public sealed partial class ActivityExecutionContext
 
     internal Dictionary<string, object?> OutputValues { get; } = [];
 
+    /// <summary>In a plan or a test: an output that this step has read, and that only a run would have. It is a phrase.</summary>
+    public string? MissingOutput => WorkflowExecutionContext.Missing?.OfStep;
+
+    /// <summary>In a plan or a test: the step has only guessed its outputs, as for a command that it has not executed.</summary>
+    public bool AssumesOutputs { get; set; }
+
     public T? Get<T>(Input<T>? input) => input is null ? default : Values.To<T>(InputValues.GetValueOrDefault(input));
 
     public void Set<T>(Output<T>? output, T? value, [CallerArgumentExpression(nameof(output))] string? outputName = null) =>
@@ -94,8 +100,25 @@ public sealed partial class ActivityExecutionContext
         return value is not null;
     }
 
+    /// <summary>Throws if the run has no such value. A secret's reference stays text.</summary>
+    internal object ValueOf(ValueReference reference)
+    {
+        if (reference.IsOutput)
+            return TryGetReferredOutput(reference.Name, out var output, out var fault) ? output : throw NoValue(fault);
+
+        var value = reference.Source switch
+        {
+            "input" => GetWorkflowInput<object>(reference.Name),
+            "variable" => GetVariable(reference.Name),
+            _ => $"{reference}",
+        };
+        return value ?? throw NoValue($"The {reference.Source} '{reference.Name}' has no value in this run.");
+
+        static FaultException NoValue(string message) => new(FaultException.NoValue, "Expression", "Reference", message);
+    }
+
     internal object? Get(Variable variable) =>
-        FindBlock(variable) is { } block ? block.Get() : WorkflowExecutionContext.OutputData.GetValueOrDefault(variable.Id);
+        FindBlock(variable) is { } block ? Read(block) : WorkflowExecutionContext.OutputData.GetValueOrDefault(variable.Id);
 
     internal void Set(Variable variable, object? value)
     {
@@ -117,7 +140,13 @@ public sealed partial class ActivityExecutionContext
         return true;
     }
 
-    internal object? GetVariable(string name) => FindBlock(name)?.Get();
+    internal object? GetVariable(string name) => FindBlock(name) is { } block ? Read(block) : null;
+
+    internal object? Read(VariableBlock block)
+    {
+        WorkflowExecutionContext.Missing?.NoteRead(block);
+        return block.Get();
+    }
 
     public T? GetVariable<T>(string name) => Values.To<T>(GetVariable(name));
 
@@ -145,7 +174,7 @@ public sealed partial class ActivityExecutionContext
             yield return context;
     }
 
-    private VariableBlock? FindBlock(Variable variable) =>
+    internal VariableBlock? FindBlock(Variable variable) =>
         Scopes().Select(context => context.Blocks.GetValueOrDefault(variable.Id)).FirstOrDefault(block => block is not null)
             ?? FindBlock(variable.Name);
 

@@ -14,6 +14,9 @@ public sealed partial class ActivityExecutionContext
     /// <summary>A property with this name appears in the journal of every activity below its owner.</summary>
     internal const string SubjectKey = "ForNode";
 
+    /// <summary>In the journal of every activity in the body of a <see cref="NameLoop"/>: the name of its round.</summary>
+    internal const string RoundKey = "ForCluster";
+
     internal ActivityExecutionContext(
         WorkflowExecutionContext workflow, ActivityExecutionContext? parent, ActivityNode node, ContextState state)
     {
@@ -46,6 +49,8 @@ public sealed partial class ActivityExecutionContext
     public ActivityExecutionContext? ParentActivityExecutionContext { get; }
 
     internal string? Subject { get; }
+
+    internal string? Round => field ??= NameLoop.NameFor(this) ?? ParentActivityExecutionContext?.Round;
 
     /// <summary>It has waited, so it has a stored record, even if its bookmark is gone.</summary>
     internal bool WasResumed { get; set; }
@@ -218,10 +223,29 @@ public sealed partial class ActivityExecutionContext
         }
     }
 
+    /// <summary>A target that is not declared has never held an error.</summary>
+    internal void ClearError()
+    {
+        if (((IMayFail)Activity).Error?.Target is not { } target)
+            return;
+
+        if (FindBlock(target) is { } block)
+            WorkflowExecutionContext.SetBlock(block, null);
+        else
+            TrySetWorkflowOutput(target.Id, null);
+    }
+
     internal void SetStatus(ActivityStatus status)
     {
         State.Status = status;
         MarkChanged();
+    }
+
+    /// <summary>Returns the payload of a journal entry. A step that names another cluster keeps its own.</summary>
+    internal Dictionary<string, object?> NoteRound(string round)
+    {
+        JournalData.TryAdd(RoundKey, round);
+        return new() { [RoundKey] = JournalData[RoundKey] };
     }
 
     internal void MarkChanged() => WorkflowExecutionContext.Changed.Add(this);

@@ -5,7 +5,12 @@ namespace Masterplan.Runtime.Authoring;
 /// <summary>The types are Literal, Object, Variable, Input, JavaScript, CSharp and Liquid.</summary>
 public sealed record Expression(string Type, object? Value)
 {
-    internal bool IsScript => Type is not ("Literal" or "Object" or "Variable" or "Input");
+    /// <summary>No definition names these two. They stand for a Literal and an Object whose references the runtime expands.</summary>
+    internal const string Template = nameof(Template);
+
+    internal const string JsonTemplate = nameof(JsonTemplate);
+
+    internal bool IsScript => Type is not ("Literal" or "Object" or "Variable" or "Input" or Template or JsonTemplate);
 }
 
 public abstract class Input(Expression expression, Type type)

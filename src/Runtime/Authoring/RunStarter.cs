@@ -12,6 +12,13 @@ public static class RunStarter
 
     public static string? Of(WorkflowExecutionContext run) => Of(run.InputData);
 
+    /// <summary>For a run that outlives the step which starts it.</summary>
+    internal static string? ToPassOn(ActivityExecutionContext step)
+    {
+        var rights = step.GetService<IRunRights>();
+        return rights is null ? Of(step.WorkflowExecutionContext) : rights.StarterOf(step.WorkflowExecutionContext);
+    }
+
     internal static void Set(Dictionary<string, object?> input, string? starter)
     {
         if (starter is null)

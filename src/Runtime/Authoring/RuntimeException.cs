@@ -29,6 +29,11 @@ public sealed class RunNotFoundException(string instanceId)
 public sealed class FaultException(string code, string category, string faultType, string? message)
     : RuntimeException(message ?? $"Fault {code} ({category}, {faultType}).")
 {
+    /// <summary>The code of a reference, such as ${input:Node}, that has no value in the run.</summary>
+    public const string NoValue = nameof(NoValue);
+
+    public string Code { get; } = code;
+
     /// <summary>The step is not the cause, so its path for failure is not taken.</summary>
     internal bool IsOfRuntime { get; } = category is "Runtime" or "Flowchart";
 }

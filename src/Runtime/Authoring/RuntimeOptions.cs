@@ -66,6 +66,12 @@ public sealed record RuntimeOptions
     /// <summary>The same for faults that only the JSON shows.</summary>
     public DocumentCheck? DocumentCheck { get; init; }
 
+    /// <summary>The cause of a failed step's incident. Null keeps the cause that its fault carries.</summary>
+    public Func<ActivityExecutionContext, Exception, string?> CauseOf { get; init; } = (_, _) => null;
+
+    /// <summary>Whether the runtime expands references such as ${input:NAME} in this input. Other steps expand their own.</summary>
+    public Func<ActivityDescriptor, InputDescriptor, bool> ExpandsReferences { get; init; } = (_, _) => false;
+
     /// <summary>The input whose text becomes the name of a dispatched run.</summary>
     public string? NamingInput { get; init; }
 

@@ -10,6 +10,7 @@ internal static class StepOutputs
 
     public static void Record(ActivityExecutionContext step, string name, object? value)
     {
+        step.WorkflowExecutionContext.Missing?.NoteWrite(step.ActivityNode, name);
         var graph = step.WorkflowExecutionContext.Graph;
         if (!graph.Records(step.NodeId, name))
             return;
@@ -36,6 +37,7 @@ internal static class StepOutputs
         var workflow = reader.WorkflowExecutionContext;
         var key = workflow.Graph.KeyOf(source.Activity);
         var register = workflow.Outputs;
+        workflow.Missing?.NoteRead(source, name);
 
         // Otherwise, the value is from before an update or a move, when the rounds had no outputs of their own.
         var hasRounds = register.Executions.GetValueOrDefault(key, OutputRegister.Recovered) != OutputRegister.Recovered;
@@ -51,6 +53,7 @@ internal static class StepOutputs
 
     public static object? LastResult(ActivityExecutionContext reader)
     {
+        reader.WorkflowExecutionContext.Missing?.NoteReadOfLastResult();
         var register = RoundsOf(reader).Select(RegisterOf).FirstOrDefault(HasResult) ?? reader.WorkflowExecutionContext.Outputs;
         return register.LastResultLostBy is { } step ? throw Loss(step, OutputRegister.Result) : register.LastResult;
     }

@@ -26,7 +26,7 @@ public sealed partial class WorkflowExecutionContext
     internal bool HasCleanUpBelow(string execution) =>
         Detached.Exists(owner => owner.FindParent(parent => parent.Id == execution) is not null);
 
-    /// <summary>Cancels all that is below an execution, and notes that its programs and claims must end too.</summary>
+    /// <summary>Cancels all that is below an execution, and notes that its programs and reservations must end too.</summary>
     internal void Abandon(ActivityExecutionContext context)
     {
         var earlier = Checkpoint.CancelChildrenOf.Count;

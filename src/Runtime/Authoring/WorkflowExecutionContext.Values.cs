@@ -15,6 +15,9 @@ public sealed partial class WorkflowExecutionContext
 
     internal OutputRegister Outputs { get; set; } = new();
 
+    /// <summary>Null in a run.</summary>
+    internal MissingOutputs? Missing { get; set; }
+
     /// <summary>The first failure after which the run, or a run that it has waited for, has continued.</summary>
     internal string? HandledFailure { get; set; }
 
@@ -53,11 +56,13 @@ public sealed partial class WorkflowExecutionContext
 
         context.Blocks[variable.Id] = block = new VariableBlock(context.Id, variable);
         block.Set(variable.Value);
+        Missing?.NoteWrite(block);
         Keep(block);
     }
 
     internal void SetBlock(VariableBlock block, object? value)
     {
+        Missing?.NoteWrite(block);
         if (block.Set(value))
             Keep(block);
     }

@@ -59,6 +59,9 @@ public sealed partial class WorkflowExecutionContext
 
     internal Checkpoint Checkpoint { get; set; }
 
+    /// <summary>The outermost run that waits for this one, or this run itself.</summary>
+    public string RootInstanceId => Instance.RootInstanceId;
+
     internal ActivityExecutionContext RootContext => _root ?? throw new InvalidOperationException($"Instance '{Id}' has not been started.");
 
     internal ActivityExecutionContext AddContext(ActivityExecutionContext? parent, ActivityNode node, ContextState state)
@@ -134,6 +137,8 @@ public sealed partial class WorkflowExecutionContext
     {
         if (context.Subject is { } subject)
             payload ??= new Dictionary<string, string> { [ActivityExecutionContext.SubjectKey] = subject };
+        else if (context.Round is { } round)
+            payload ??= context.NoteRound(round);
 
         var activity = context.Activity;
         var entry = new JournalEntry(

@@ -1,5 +1,6 @@
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.Verdicts;
+using Masterplan.Runtime.Definitions.Expressions;
 using Masterplan.Runtime.Json;
 
 namespace Masterplan.Runtime.Definitions;
@@ -160,12 +161,23 @@ internal sealed class ActivityBuilder(DefinitionReader reader, DefinitionScope s
 
         if (json["expression"] is null && !IsRequired(input))
             return;
-        var expression = Scope.ReadExpression(json["expression"], input.Type, $"{path}.expression");
+        var expression = ReadTemplate(activity, input, json["expression"])
+            ?? Scope.ReadExpression(json["expression"], input.Type, $"{path}.expression");
         if (expression is null)
             return;
         if (IsRequired(input) && expression is { Type: "Literal", Value: null or "" })
             Scope.Fault($"{path}.expression.value", $"The input '{input.DisplayName}' is required.");
         input.Give(activity, expression);
+    }
+
+    /// <summary>The inputs of a trigger that starts its workflow are read before there is a run.</summary>
+    private Expression? ReadTemplate(Activity activity, InputDescriptor input, JsonNode? expression)
+    {
+        var template = TextTemplate.Read(expression);
+        if (template is null || (activity is ITrigger && activity.CanStartWorkflow))
+            return null;
+
+        return reader.Options.ExpandsReferences(_parent!.Descriptor, input) ? template : null;
     }
 
     private void ReadRaw(Activity activity, InputDescriptor input, JsonNode node, string path)

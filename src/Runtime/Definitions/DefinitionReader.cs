@@ -15,6 +15,8 @@ internal sealed class DefinitionReader(
 
     public WorkflowActivities Workflows => workflows;
 
+    public RuntimeOptions Options => runtime;
+
     /// <summary>A reader for definitions that are published together, and may embed each other.</summary>
     public DefinitionReader With(IEnumerable<JsonObject> staged) =>
         new(registry, workflows.With(staged), expressions, runtime);
@@ -59,7 +61,32 @@ internal sealed class DefinitionReader(
         return scope.IgnoredInputs;
     }
 
+    /// <summary>For the test of one step. Other steps may be unfinished, and the graph has no frames.</summary>
+    public WorkflowGraph ReadAround(JsonObject step)
+    {
+        var document = step.Root.AsObject();
+        var scope = new DefinitionScope(expressions);
+        var root = Build(document, scope);
+
+        var faults = scope.Faults.Where(fault => IsBelow(fault, step) || !IsBelow(fault, document["root"]!)).ToList();
+        if (faults.Count > 0)
+            throw new DefinitionException(((Workflow)root.Activity).DefinitionId, StepNames.Locate(faults, document, registry));
+        return new(root, recordsOutputs: true);
+
+        static bool IsBelow(DefinitionFault fault, JsonNode owner) =>
+            $"$.{fault.Path}.".StartsWith($"{owner.GetPath()}.", StringComparison.Ordinal);
+    }
+
     private (WorkflowGraph? Graph, IReadOnlyList<DefinitionFault> Faults) TryRead(JsonObject document, DefinitionScope scope)
+    {
+        var root = Build(document, scope);
+        if (scope.Faults.Count > 0)
+            return (null, scope.Faults);
+        AddFrames(root, document);
+        return (new WorkflowGraph(root, RecordsOutputs(document) || scope.UsedRecordOutputs), []);
+    }
+
+    private ActivityNode Build(JsonObject document, DefinitionScope scope)
     {
         var builder = new ActivityBuilder(this, scope);
         if (References.Text(document["definitionId"]) is not { Length: > 0 })
@@ -72,10 +99,7 @@ internal sealed class DefinitionReader(
             scope.Fault("root", "The definition has no root activity.");
         else
             workflow.Root = builder.BuildBelow(root, document["root"], "root");
-        if (scope.Faults.Count > 0)
-            return (null, scope.Faults);
-        AddFrames(root, document);
-        return (new WorkflowGraph(root, RecordsOutputs(document) || scope.UsedRecordOutputs), []);
+        return root;
     }
 
     /// <summary>A frame's node lies beside the root's, because stored runs refer to the paths of the nodes.</summary>

@@ -2,11 +2,12 @@ using System.Diagnostics;
 using Masterplan.Runtime.Activities;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Store.Engines;
 
 namespace Masterplan.Runtime.Execution;
 
-/// <summary>All changes go into the workflow's next checkpoint.</summary>
+/// <summary>Calls an activity, and turns its fault into an incident. It stores nothing: all changes go into the next checkpoint.</summary>
 internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEngine engine, RuntimeOptions options, RunEventHub events)
 {
     /// <summary>Replaces the execution of every activity in a preview, which neither subscribers nor telemetry see.</summary>
@@ -24,8 +25,8 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
         LogStart(context);
         await InvokeAsync(context, "execute", async () =>
         {
-            if (context.ParentActivityExecutionContext is { } owner)
-                owner.Activity.OnChildStarting(owner, context);
+            var owner = context.ParentActivityExecutionContext;
+            owner?.Activity.OnChildStarting(owner, context);
             InputEvaluation.DeclareVariables(context);
             InputEvaluation.Evaluate(context);
             await (StandIn ?? context.Activity.InvokeAsync)(context);
@@ -38,14 +39,15 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
             workflow.RemoveBookmarks(candidate => candidate == bookmark);
         if (!workflow.Contexts.TryGetValue(bookmark.ActivityInstanceId, out var context) || context.Status != ActivityStatus.Running)
             return;
+
         workflow.ResumeInput = input;
         context.WasResumed = true;
         context.AddExecutionLogEntry("Resumed");
         await InvokeAsync(context, "resume", async () =>
         {
             InputEvaluation.Evaluate(context);
-            if (bookmark.CallbackMethodName is { } name)
-                await ActivityMethods.Bind<ExecuteActivityDelegate>(context.Activity, name)(context);
+            if (bookmark.CallbackMethodName is not null)
+                await ActivityMethods.Bind<ExecuteActivityDelegate>(context.Activity, bookmark.CallbackMethodName)(context);
             else if (bookmark.AutoComplete)
                 await context.CompleteActivityAsync();
         });
@@ -70,7 +72,10 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
     {
         context.AddExecutionLogEntry("Skipped");
         context.Exception = null;
-        await context.CompleteActivityAsync();
+        if (context.ActivityNode.Handling is null)
+            await context.CompleteActivityAsync();
+        else
+            await context.CompleteActivityWithOutcomesAsync(StepVerdict.Done);
         await CompleteOwnersAsync();
     }
 
@@ -83,10 +88,10 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
         {
             await action();
         }
-        catch (OperationCanceledException) when (interruption?.StruckLimit is { } limit)
+        catch (OperationCanceledException) when (interruption?.StruckLimit is not null)
         {
             span?.Dispose();
-            await ResumeAsync(limit, input: null);
+            await ResumeAsync(interruption.StruckLimit, input: null);
             return;
         }
         catch (Exception e) when (WillRunAgain(e))
@@ -106,21 +111,20 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
     }
 
     /// <summary>On cancellation or an unavailable database, the activity stays at its last checkpoint and runs again later.</summary>
-    private bool WillRunAgain(Exception error) =>
-        error is OperationCanceledException ? workflow.CancellationToken.IsCancellationRequested : engine.IsAwayFor(error);
+    private bool WillRunAgain(Exception error)
+    {
+        if (error is OperationCanceledException)
+            return workflow.CancellationToken.IsCancellationRequested;
 
+        return engine.IsAwayFor(error);
+    }
+
+    /// <summary>Records a step that has not completed: it has failed, or it waits.</summary>
     private async ValueTask SettleAsync(ActivityExecutionContext context)
     {
-        if (context.Status == ActivityStatus.Faulted && FailurePaths.Find(context) is { } ending)
+        if (context.Status == ActivityStatus.Faulted)
         {
-            await FailurePaths.TakeAsync(context, ending);
-            if (ending.GetFailure() is not null)
-                await ReportEndAsync(ending, ending.ParentActivityExecutionContext!);
-        }
-        else if (context.Status == ActivityStatus.Faulted)
-        {
-            RecordFault(context);
-            await FailRun.ContinueCleanUpAsync(context);
+            await SettleFaultAsync(context);
         }
         else if (context.Status == ActivityStatus.Running && context.Bookmarks.Any())
         {
@@ -136,6 +140,22 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
         }
     }
 
+    /// <summary>A fault takes the failure path that the workflow has drawn for it. Without one, it becomes an incident.</summary>
+    private async Task SettleFaultAsync(ActivityExecutionContext context)
+    {
+        var ending = FailurePaths.Find(context);
+        if (ending is null)
+        {
+            RecordFault(context);
+            await FailRun.ContinueCleanUpAsync(context);
+            return;
+        }
+
+        await FailurePaths.TakeAsync(context, ending);
+        if (ending.GetFailure() is not null)
+            await ReportEndAsync(ending, ending.ParentActivityExecutionContext!);
+    }
+
     public async Task CompleteOwnersAsync()
     {
         while (workflow.FinishReason == FinishReason.None && workflow.Ended.TryDequeue(out var ended))
@@ -147,13 +167,16 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
     {
         foreach (var child in ended.OrderedChildren)
             workflow.Cancel(child);
+        FailurePaths.ClearErrorAfterSuccess(ended);
         StepOutputs.End(ended);
         ended.AddExecutionLogEntry("Completed", null, null, ended.JournalData.Count > 0 ? ended.JournalData : null);
         FailurePaths.NoteBadOutcome(ended);
         workflow.Checkpoint.Executions[ended.Id] = ended;
         if (workflow.IsTrigger(ended.Activity))
             workflow.SetProperty(WorkflowExecutionContext.TriggerTakenKey, true);
-        if (ended.ParentActivityExecutionContext is not { } owner)
+
+        var owner = ended.ParentActivityExecutionContext;
+        if (owner is null)
         {
             workflow.FinishReason = FinishReason.Finished;
             return;
@@ -168,17 +191,11 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
     {
         try
         {
-            if (ended.State.CompletionCallback is { } callback)
-            {
-                if (owner.Activity is not (IComposite or IReadsInputsOnce))
-                    InputEvaluation.Evaluate(owner);
-                await ActivityMethods.Bind<ActivityCompletionCallback>(owner.Activity, callback)(
-                    new ActivityCompletedContext(owner, ended, ended.Result));
-                if (owner is { Activity: IReadsInputsOnce, IsCompleted: true })
-                    InputEvaluation.Evaluate(owner);
-            }
-            else
+            var callback = ended.State.CompletionCallback;
+            if (callback is null)
                 await owner.CompleteUnlessWaitingAsync();
+            else
+                await CallBackAsync(owner, callback, ended);
         }
         catch (Exception e) when (!WillRunAgain(e))
         {
@@ -187,6 +204,18 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
 
         if (owner.Status == ActivityStatus.Faulted || (owner.Children.Count == 0 && !owner.Bookmarks.Any()))
             await SettleAsync(owner);
+    }
+
+    private static async Task CallBackAsync(ActivityExecutionContext owner, string callback, ActivityExecutionContext ended)
+    {
+        var readsInputsOnce = owner.Activity is IReadsInputsOnce;
+        if (!readsInputsOnce && owner.Activity is not IComposite)
+            InputEvaluation.Evaluate(owner);
+
+        var onCompleted = ActivityMethods.Bind<ActivityCompletionCallback>(owner.Activity, callback);
+        await onCompleted(new ActivityCompletedContext(owner, ended, ended.Result));
+        if (readsInputsOnce && owner.IsCompleted)
+            InputEvaluation.Evaluate(owner);
     }
 
     private void RecordFault(ActivityExecutionContext context)
@@ -200,8 +229,10 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
         workflow.Checkpoint.Executions[context.Id] = context;
         workflow.Checkpoint.NewIncidents.Add(IncidentOf(context, error));
         context.MarkAsStop();
+        EndCause.NoteFault(context, error);
         if (error is RunLimitException || context.IsInCleanUp)
             return;
+
         var suspends = workflow.Graph.Nodes.Any(node => options.SuspendsWith(node.Descriptor.ClrType));
         if (workflow.Graph.Workflow.FaultsOnIncident ?? (options.FaultOnIncident && !suspends))
         {
@@ -215,7 +246,7 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
         context.Activity.Type, context.DisplayName, error.Message, error.GetType().FullName ?? error.GetType().Name, error.ToString(),
         workflow.Now)
     {
-        Cause = error.Data[nameof(Incident.Cause)] as string,
+        Cause = options.CauseOf(context, error) ?? error.Data[nameof(Incident.Cause)] as string,
         Subject = error.Data[nameof(Incident.Subject)] as string,
     };
 
@@ -223,38 +254,11 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
     private void LogStart(ActivityExecutionContext context)
     {
         context.AddExecutionLogEntry("Started");
-        if (StandIn is not null || workflow.Checkpoint.Events is not [var started])
+        if (StandIn is not null || workflow.Checkpoint.Events.Count != 1)
             return;
+
+        var started = workflow.Checkpoint.Events[0];
         workflow.Checkpoint.Events.Clear();
         events.Publish(started);
-    }
-}
-
-internal static class InputEvaluation
-{
-    public static void DeclareVariables(ActivityExecutionContext context)
-    {
-        if (context.Activity is IVariableContainer container)
-            foreach (var variable in container.Variables)
-                if (!context.Blocks.ContainsKey(variable.Id))
-                    context.WorkflowExecutionContext.Declare(context, variable);
-    }
-
-    public static void Evaluate(ActivityExecutionContext context)
-    {
-        if (context.HasEvaluatedInputs)
-            return;
-        foreach (var descriptor in context.ActivityDescriptor.Inputs)
-        {
-            if (!descriptor.IsWrapped || !descriptor.AutoEvaluate || descriptor.Of(context.Activity) is not Input input)
-                continue;
-            var value = context.Evaluate(input.Expression, input.Type);
-            context.InputValues[input] = value;
-            if (descriptor.IsSerializable && LogPersistence.KeepsInput(context, descriptor.Name))
-                context.ActivityState[descriptor.Name] = descriptor.IsSensitive ? "***"
-                    : context.Activity is IHidesSecrets hides ? hides.Shown(descriptor.Name, value) : value;
-        }
-
-        context.HasEvaluatedInputs = true;
     }
 }

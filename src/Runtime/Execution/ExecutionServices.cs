@@ -21,20 +21,25 @@ internal sealed class ExecutionServices(
     /// </summary>
     public async Task CommitAsync(Checkpoint checkpoint, CancellationToken stopping)
     {
-        while (true)
-            try
-            {
-                await store.CommitAsync(checkpoint);
-                break;
-            }
-            catch (StoreException e) when (e is not LeaseLostException)
-            {
-                health.Report(e);
-                await Task.Delay(RetryAfter, time, stopping);
-            }
+        while (!await TryCommitAsync(checkpoint))
+            await Task.Delay(RetryAfter, time, stopping);
 
         health.Recovered();
         Notify(checkpoint);
+    }
+
+    private async Task<bool> TryCommitAsync(Checkpoint checkpoint)
+    {
+        try
+        {
+            await store.CommitAsync(checkpoint);
+            return true;
+        }
+        catch (StoreException e) when (e is not LeaseLostException)
+        {
+            health.Report(e);
+            return false;
+        }
     }
 
     private void Notify(Checkpoint checkpoint)

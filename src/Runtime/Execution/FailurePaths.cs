@@ -39,7 +39,7 @@ internal static class FailurePaths
             step.JournalData[StepVerdict.JournalKey] = IMayFail.Port;
         if (ending != faulted)
             workflow.Cancel(faulted);
-        if (ending != faulted || faulted.Activity is IMayFail { TakesClaims: true })
+        if (ending != faulted || faulted.Activity is IMayFail { TakesReservations: true })
             workflow.Abandon(ending);
 
         if (HasPort(ending))
@@ -62,6 +62,14 @@ internal static class FailurePaths
         var reason = ended.OutputValues.GetValueOrDefault(nameof(IMayFail.Error));
         var failure = $"The step '{ended.DisplayName}' ended with '{outcome}'. {reason}";
         ended.WorkflowExecutionContext.NoteHandledFailure(failure.TrimEnd());
+    }
+
+    /// <summary>The variable may still hold the error of an earlier round.</summary>
+    public static void ClearErrorAfterSuccess(ActivityExecutionContext ended)
+    {
+        var hasFailed = ended.JournalData.ContainsKey(StepVerdict.JournalKey) || ended.OutputValues.ContainsKey(nameof(IMayFail.Error));
+        if (ended.Activity is IMayFail { Error: not null } && !hasFailed)
+            ended.ClearError();
     }
 
     private static bool HasPort(ActivityExecutionContext step) => step.Activity is IMayFail && Flowchart.Connects(step, IMayFail.Port);

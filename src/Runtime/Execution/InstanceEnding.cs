@@ -88,6 +88,8 @@ internal static class InstanceEnding
         var end = new ChildEnd(workflow.Id, run.Status, run.SubStatus, workflow.OutputData, run.ChildIndex)
         {
             HandledFailure = run.SubStatus == WorkflowSubStatus.Finished ? workflow.HandledFailure : null,
+            Cause = run.SubStatus == WorkflowSubStatus.Faulted ? EndCause.Of(workflow) : null,
+            LacksApproval = run.SubStatus != WorkflowSubStatus.Finished && EndCause.LacksApproval(workflow),
         };
         var input = RuntimeJson.Serialize(new Dictionary<string, object?> { [ChildEnd.InputKey] = end });
         return new WorkItemRow(ItemOf(workflow.Id), parent, WorkItemKind.ChildEnded, activity, input, now);

@@ -6,6 +6,7 @@ using Masterplan.Runtime.Store;
 
 namespace Masterplan.Runtime.Execution;
 
+/// <summary>Takes the lease of a run, restores it from its last checkpoint, and gives it to <see cref="InstanceExecution"/>.</summary>
 internal sealed class InstanceRunner(
     RuntimeStore store,
     WorkflowGraphs graphs,
@@ -26,13 +27,16 @@ internal sealed class InstanceRunner(
             slot.TakeSignal();
             if (stopping.IsCancellationRequested)
                 return;
-            if (await store.AcquireAsync(slot.InstanceId) is { } loaded)
-                await ExecuteAsync(loaded, slot, stopping);
+
+            var loaded = await store.AcquireAsync(slot.InstanceId);
+            if (loaded is not null)
+                await RunWithinLimitAsync(loaded, slot, stopping);
             else if (!options.IsExclusive && await store.IsElsewhereAsync(slot.InstanceId))
                 notifications.SignalRun(slot.InstanceId);
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
+            // The run stays at its last checkpoint, and continues when a host starts.
         }
         catch (LeaseLostException e)
         {
@@ -56,15 +60,18 @@ internal sealed class InstanceRunner(
     }
 
     /// <summary>After two hosts have died, the step runs alone. If a third one dies, this step is the cause.</summary>
-    private async Task ExecuteAsync(LoadedInstance loaded, RunSlot slot, CancellationToken stopping)
+    private async Task RunWithinLimitAsync(LoadedInstance loaded, RunSlot slot, CancellationToken stopping)
     {
         var isAlone = loaded.Row.Interruptions == 2;
         await limit.AcquireAsync(isAlone, stopping);
         try
         {
-            if (loaded.Row.Interruptions is 1 or 2)
-                await store.NoteInterruptionsAsync(loaded.Row, isAlone ? 3 : 1);
-            await RunAsync(loaded, slot, stopping);
+            if (isAlone)
+                await store.NoteInterruptionsAsync(loaded.Row, 3);
+            else if (loaded.Row.Interruptions == 1)
+                await store.NoteInterruptionsAsync(loaded.Row, 1);
+
+            await RestoreAndRunAsync(loaded, slot, stopping);
         }
         finally
         {
@@ -72,7 +79,7 @@ internal sealed class InstanceRunner(
         }
     }
 
-    private async Task RunAsync(LoadedInstance loaded, RunSlot slot, CancellationToken stopping)
+    private async Task RestoreAndRunAsync(LoadedInstance loaded, RunSlot slot, CancellationToken stopping)
     {
         await using var scope = scopes.CreateAsyncScope();
         WorkflowExecutionContext workflow;
@@ -102,33 +109,5 @@ internal sealed class InstanceRunner(
             ["masterplan.cluster"] = loaded.Row.CorrelationId,
         });
         await new InstanceExecution(workflow, invoker, loaded.WorkItems, services, slot, stopping).RunAsync();
-    }
-}
-
-/// <summary>Runs execute concurrently, or one of them alone.</summary>
-internal sealed class ConcurrencyLimit(RuntimeOptions options) : IDisposable
-{
-    private readonly SemaphoreSlim _places = new(options.MaxConcurrency);
-    private readonly SemaphoreSlim _alone = new(1);
-
-    public void Dispose()
-    {
-        _places.Dispose();
-        _alone.Dispose();
-    }
-
-    public async Task AcquireAsync(bool isAlone, CancellationToken stopping)
-    {
-        if (isAlone)
-            await _alone.WaitAsync(stopping);
-        for (var i = isAlone ? options.MaxConcurrency : 1; i > 0; i--)
-            await _places.WaitAsync(stopping);
-    }
-
-    public void Release(bool wasAlone)
-    {
-        _places.Release(wasAlone ? options.MaxConcurrency : 1);
-        if (wasAlone)
-            _alone.Release();
     }
 }

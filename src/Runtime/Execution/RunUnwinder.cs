@@ -9,7 +9,7 @@ namespace Masterplan.Runtime.Execution;
 /// <summary>Keeps a run from ending while it owes a clean-up, and ends what its abandoned bodies hold.</summary>
 internal sealed class RunUnwinder(WorkflowExecutionContext workflow, ActivityInvoker invoker, RuntimeStore store)
 {
-    /// <summary>A body's claims outlast its child runs and inner clean-ups, which may need them.</summary>
+    /// <summary>A body's reservations outlast its child runs and inner clean-ups, which may need them.</summary>
     public AbandonedBody? NextBody => State.Bodies.Count == 0
         ? null
         : State.Bodies.FirstOrDefault(body => body.Steps.Count > 0)
@@ -158,6 +158,6 @@ public sealed record EndedBody(ActivityExecutionContext Root, string Owner)
     /// <summary>The nodes that the rest of the run still works on.</summary>
     public IReadOnlyList<string> BusySubjects { get; init; } = [];
 
-    /// <summary>The rest of the run calls workflows, which may hold claims in its name.</summary>
+    /// <summary>The rest of the run calls workflows, which may hold reservations in its name.</summary>
     public bool HasOtherCalls { get; init; }
 }

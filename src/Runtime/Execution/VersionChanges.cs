@@ -6,18 +6,8 @@ using Masterplan.Runtime.Store;
 namespace Masterplan.Runtime.Execution;
 
 /// <summary>Moves a suspended run to another version of its workflow. Steps are found by their ids, and never mapped.</summary>
-internal sealed class VersionChanges(RuntimeStore store, WorkflowGraphs graphs, IServiceProvider services)
+internal sealed class VersionChanges(RuntimeStore store, WorkflowGraphs graphs)
 {
-    /// <summary>Why the stored run does not fit the version, or null.</summary>
-    public async Task<string?> RefusalAsync(InstanceRow run, string version)
-    {
-        await using var context = store.Read();
-        var parts = await store.Queries.Parts(context, run.Id).ToListAsync();
-        var graph = await graphs.GetAsync(run.DefinitionVersionId);
-        var workflow = InstanceRestorer.Restore(new(run, parts, [], []), graph, services, CancellationToken.None);
-        return await RefusalAsync(workflow, version);
-    }
-
     /// <summary>Checks again, because other branches may have continued since the request.</summary>
     public async Task<bool> TryMoveAsync(WorkflowExecutionContext workflow, string version)
     {
@@ -39,7 +29,8 @@ internal sealed class VersionChanges(RuntimeStore store, WorkflowGraphs graphs, 
     private static IQueryable<ActivityExecutionRecord> Finished(RuntimeDbContext context, string run) =>
         context.Executions.AsNoTracking().Where(record => record.InstanceId == run && record.Status == ActivityStatus.Completed);
 
-    private async Task<string?> RefusalAsync(WorkflowExecutionContext workflow, string version)
+    /// <summary>Why the run does not fit the version, or null.</summary>
+    public async Task<string?> RefusalAsync(WorkflowExecutionContext workflow, string version)
     {
         await using var context = store.Read();
         var finished = await Finished(context, workflow.Id).Select(record => record.NodeId).Distinct().ToHashSetAsync();

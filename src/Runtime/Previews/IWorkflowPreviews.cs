@@ -28,6 +28,12 @@ public interface IWorkflowPreviews
         IReadOnlyDictionary<string, JsonObject> unpublished,
         IStepVisitor visitor,
         CancellationToken cancellationToken);
+
+    /// <summary>
+    /// Executes one step if it is a part of the flow or an HTTP request. Any other step, and the steps inside it, are walked.
+    /// Throws <see cref="Definitions.DefinitionException"/> for a fault of this step, but not for those of others.
+    /// </summary>
+    Task<TestedStep> TestAsync(StepTest test, IStepVisitor visitor, CancellationToken cancellationToken);
 }
 
 /// <summary>Children that run side by side call it at the same time.</summary>
@@ -44,7 +50,14 @@ public interface IStepVisitor
 
     /// <summary>The walk leaves out the rest of this step's workflow, and continues in its parent.</summary>
     void GiveUp(VisitedStep step, string reason);
+
+    /// <summary>A decision or a loop has chosen its way without an output that a run would have.</summary>
+    void Guess(VisitedStep step, string missingOutput);
 }
 
 /// <summary>The title is the text that the designer shows.</summary>
-public sealed record VisitedStep(string Workflow, string Title, string Type);
+public sealed record VisitedStep(string Workflow, string Title, string Type)
+{
+    /// <summary>For a step that has failed: see <see cref="ActivityExecutionContext.MissingOutput"/>.</summary>
+    public string? MissingOutput { get; init; }
+}

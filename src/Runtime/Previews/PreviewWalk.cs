@@ -20,11 +20,39 @@ internal sealed class PreviewWalk(IServiceProvider services, IStepVisitor visito
     private const int MostRepeats = 500;
 
     private ExceptionDispatchInfo? _abort;
+    private ActivityExecutionContext? _tested;
+    private bool _hasStoodIn;
 
     /// <summary>Returns the item that informs the parent of the end, if the parent waits.</summary>
     public async Task<WorkItemRow?> RunAsync(NewInstance instance, int depth)
     {
         var workflow = await LoadAsync(instance);
+        workflow.Missing = new();
+        await WalkAsync(workflow, depth);
+
+        workflow.FinishReason = FinishReason.Finished;
+        InstanceEnding.Finish(workflow);
+        return workflow.Checkpoint.WorkItems.FirstOrDefault();
+    }
+
+    public async Task<TestedStep> TestAsync(ActivityExecutionContext step)
+    {
+        _tested = step;
+        await WalkAsync(step.WorkflowExecutionContext, depth: 0);
+
+        var outputs = step.AssumesOutputs ? [] : step.OutputValues;
+        var outcomes = _hasStoodIn ? null : (step.Result as Outcomes)?.Names;
+        return new(step.ActivityState, outputs, [.. outcomes ?? []])
+        {
+            WasExecuted = !_hasStoodIn,
+            Waits = step.Bookmarks.Any(),
+            Error = step.Exception?.Message,
+            MissingOutput = step.MissingOutput,
+        };
+    }
+
+    private async Task WalkAsync(WorkflowExecutionContext workflow, int depth)
+    {
         var invoker = InvokerOf(workflow);
         var repeats = new Dictionary<string, int>(StringComparer.Ordinal);
 
@@ -39,13 +67,12 @@ internal sealed class PreviewWalk(IServiceProvider services, IStepVisitor visito
                 break;
             }
 
+            workflow.Missing!.BeginStep();
             await invoker.ExecuteAsync(next);
+            if (next.MissingOutput is not null && next.Exception is null && ChoosesWay(next.Activity))
+                visitor.Guess(StepOf(next), next.MissingOutput);
             await SettleAsync(workflow, invoker, depth);
         }
-
-        workflow.FinishReason = FinishReason.Finished;
-        InstanceEnding.Finish(workflow);
-        return workflow.Checkpoint.WorkItems.FirstOrDefault();
     }
 
     private static VisitedStep StepOf(ActivityExecutionContext context) =>
@@ -56,7 +83,16 @@ internal sealed class PreviewWalk(IServiceProvider services, IStepVisitor visito
         is IRoutes or IScope or ITerminal
         or Workflow or WorkflowDefinitionActivity or FlowSwitch or FlowNode or Fault or Always or LimitRunTime
         or WorkflowDispatch or BulkDispatchWorkflows
-        or SetVariable or SetOutput or SetName or Correlate or RunJavaScript;
+        or SetVariable or SetOutput or SetName or Correlate or RunJavaScript or RunCSharp;
+
+    private static bool ChoosesWay(Activity activity) => activity is IRoutes or IScope or FlowSwitch or BulkDispatchWorkflows;
+
+    private static void NoteMissingOutputs(ActivityExecutionContext step)
+    {
+        var missing = step.ActivityDescriptor.Outputs.Where(output => step.AssumesOutputs || !step.OutputValues.ContainsKey(output.Name));
+        foreach (var output in missing)
+            step.WorkflowExecutionContext.Missing!.Add(step.ActivityNode, output, step);
+    }
 
     /// <summary>The way of a step that succeeds, as far as the flowchart shows it.</summary>
     private static string[] OutcomesOf(ActivityExecutionContext context)
@@ -102,12 +138,14 @@ internal sealed class PreviewWalk(IServiceProvider services, IStepVisitor visito
 
     private async ValueTask VisitAsync(ActivityExecutionContext context)
     {
-        if (IsFlow(context.Activity) || context is { Activity: ScheduledTrigger, IsTriggerOfWorkflow: true })
+        var isTested = context == _tested && context.Activity is HttpRequestActivity or WriteLine or FailRun;
+        if (isTested || IsFlow(context.Activity) || context is { Activity: ScheduledTrigger, IsTriggerOfWorkflow: true })
         {
             await context.Activity.InvokeAsync(context);
             return;
         }
 
+        _hasStoodIn = true;
         try
         {
             await visitor.VisitAsync(context, StepOf(context));
@@ -118,9 +156,13 @@ internal sealed class PreviewWalk(IServiceProvider services, IStepVisitor visito
         }
 
         if (context.Activity is IComposite composite)
+        {
             await composite.ScheduleAsync(context);
-        else
-            await context.CompleteActivityWithOutcomesAsync(OutcomesOf(context));
+            return;
+        }
+
+        NoteMissingOutputs(context);
+        await context.CompleteActivityWithOutcomesAsync(OutcomesOf(context));
     }
 
     /// <summary>Reports what the last step has left, and walks the children that it has started.</summary>
@@ -131,7 +173,7 @@ internal sealed class PreviewWalk(IServiceProvider services, IStepVisitor visito
             _abort?.Throw();
             var checkpoint = workflow.Checkpoint;
             workflow.BeginCheckpoint();
-            Report(checkpoint);
+            Report(checkpoint, workflow.Missing!.OfStep);
             if (checkpoint.Children.Count == 0)
                 return;
 
@@ -164,7 +206,7 @@ internal sealed class PreviewWalk(IServiceProvider services, IStepVisitor visito
         }));
     }
 
-    private void Report(Checkpoint checkpoint)
+    private void Report(Checkpoint checkpoint, string? missingOutput)
     {
         var warnings = checkpoint.Journal.Where(entry => entry is { EventName: "Warning", Message: not null });
         foreach (var warning in warnings)
@@ -173,7 +215,7 @@ internal sealed class PreviewWalk(IServiceProvider services, IStepVisitor visito
         foreach (var incident in checkpoint.NewIncidents)
         {
             var step = new VisitedStep(checkpoint.Instance.DefinitionId, incident.DisplayName, incident.ActivityType);
-            visitor.GiveUp(step, incident.Message);
+            visitor.GiveUp(step with { MissingOutput = missingOutput }, incident.Message);
         }
     }
 }

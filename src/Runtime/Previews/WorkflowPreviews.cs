@@ -1,6 +1,7 @@
 using Masterplan.Runtime.Activities;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Store;
 
 namespace Masterplan.Runtime.Previews;
@@ -18,20 +19,38 @@ internal sealed class WorkflowPreviews(IServiceProvider services) : IWorkflowPre
         await using var scope = services.CreateAsyncScope();
         var dispatcher = ActivatorUtilities.CreateInstance<PreviewDispatcher>(services, unpublished);
         var definition = await dispatcher.PublishedAsync(definitionId);
-        var id = IdentityGenerator.GenerateId();
-        var root = new InstanceRow
+        var root = RootOf(definitionId) with
         {
-            Id = id,
-            DefinitionId = definitionId,
             DefinitionVersionId = definition.Id,
             Version = definition.Version,
-            RootInstanceId = id,
             TriggerActivityId = triggerActivityId,
-            CreatedAt = services.GetRequiredService<TimeProvider>().GetUtcNow(),
         };
 
         var walk = new PreviewWalk(new WithDispatcher(scope.ServiceProvider, dispatcher), visitor, cancellationToken);
         await walk.RunAsync(InstanceFactory.Create(root, input), depth: 0);
+    }
+
+    public async Task<TestedStep> TestAsync(StepTest test, IStepVisitor visitor, CancellationToken cancellationToken)
+    {
+        await using var scope = services.CreateAsyncScope();
+        var dispatcher = ActivatorUtilities.CreateInstance<PreviewDispatcher>(services, new Dictionary<string, JsonObject>());
+        var ofWalk = new WithDispatcher(scope.ServiceProvider, dispatcher);
+        var graph = services.GetRequiredService<DefinitionReader>().ReadAround(test.Step);
+        var workflow = new WorkflowExecutionContext(ofWalk, graph, RootOf(graph.Workflow.DefinitionId), cancellationToken);
+        return await new PreviewWalk(ofWalk, visitor, cancellationToken).TestAsync(test.Arrange(workflow));
+    }
+
+    private InstanceRow RootOf(string definitionId)
+    {
+        var id = IdentityGenerator.GenerateId();
+        return new()
+        {
+            Id = id,
+            DefinitionId = definitionId,
+            DefinitionVersionId = "",
+            RootInstanceId = id,
+            CreatedAt = services.GetRequiredService<TimeProvider>().GetUtcNow(),
+        };
     }
 
     private sealed class WithDispatcher(IServiceProvider services, ChildDispatcher dispatcher) : IServiceProvider

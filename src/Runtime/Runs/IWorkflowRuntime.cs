@@ -27,6 +27,12 @@ public interface IWorkflowRuntime
     Task RetryLatestAsync(string instanceId, CancellationToken cancellationToken = default);
 
     /// <summary>
+    /// Replaces these inputs of the run, and retries it. Finished steps do not run again.
+    /// Throws <see cref="RunStateException"/> if only a dispatched run has failed, or if a step under way has used an old value.
+    /// </summary>
+    Task RetryWithInputAsync(string instanceId, IReadOnlyDictionary<string, object?> values, CancellationToken cancellationToken = default);
+
+    /// <summary>
     /// Completes the step of an incident with outcome Done. Without an incident id, this includes all open incidents of the run and the
     /// runs that it dispatched.
     /// </summary>

@@ -71,13 +71,15 @@ internal sealed class RunHistory(RuntimeStore store, WorkflowGraphs graphs) : IR
             .ToListAsync(cancellationToken);
         var executions = context.Executions.AsNoTracking().Where(record => ids.Contains(record.InstanceId));
         var journal = context.Journal.AsNoTracking().Where(entry => ids.Contains(entry.InstanceId) && eventNames.Contains(entry.EventName));
-        var incidents = context.Incidents.AsNoTracking().Where(incident => ids.Contains(incident.InstanceId));
+        var incidents = await context.Incidents.AsNoTracking()
+            .Where(incident => ids.Contains(incident.InstanceId))
+            .ListWithVersionsAsync(context, cancellationToken);
         return new RunTree(
             rows.ConvertAll(row => row.ToInstance() with { Input = InputOf(row.Id) }),
             await executions.OrderBy(record => record.StartedAt).ToListAsync(cancellationToken),
             await journal.OrderBy(entry => entry.Sequence).ToListAsync(cancellationToken),
             due.ConvertAll(row => row.ToBookmark()),
-            await incidents.ListWithVersionsAsync(context, cancellationToken));
+            await incidents.DescribeOpenAsync(context, graphs, cancellationToken));
 
         Dictionary<string, object?> InputOf(string id) =>
             inputs.TryGetValue(id, out var json) ? RuntimeJson.Deserialize<Dictionary<string, object?>>(json)! : [];

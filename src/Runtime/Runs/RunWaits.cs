@@ -10,7 +10,8 @@ namespace Masterplan.Runtime.Runs;
 /// One loop serves all waiting callers, and runs only while there are any. Events make it read a run at once.
 /// It also polls, because messages from other hosts may be lost.
 /// </summary>
-internal sealed class RunWaits(RuntimeStore store, WorkflowRuntime runtime, RunEventHub events, TimeProvider time) : IRunResults
+internal sealed class RunWaits(RuntimeStore store, WorkflowRuntime runtime, RunEventHub events, TimeProvider time, ILogger<RunWaits> log)
+    : IRunResults
 {
     private const int RunsPerQuery = 500;
     private const string ResponseType = $"Elsa.{nameof(WriteHttpResponse)}";
@@ -127,9 +128,11 @@ internal sealed class RunWaits(RuntimeStore store, WorkflowRuntime runtime, RunE
         {
             await ReleaseAsync(runs);
         }
-        catch (Exception)
+        catch (Exception exception)
         {
-            // The database is away, which others report. The next poll tries again, and each caller has a time limit.
+            // Others report an outage of the database. The next poll tries again, and each caller has a time limit.
+            if (!IsOfDatabase(exception))
+                log.LogWarning(exception, "The runs of {Count} waiting callers could not be read.", runs.Length);
         }
     }
 
@@ -149,13 +152,35 @@ internal sealed class RunWaits(RuntimeStore store, WorkflowRuntime runtime, RunE
 
         foreach (var id in runs)
         {
-            var waiters = WaitersOf(id);
-            if (!unfinished.TryGetValue(id, out var run) || (run.HasIncident && await runtime.HasSettledAsync(id)))
-                waiters.ForEach(waiter => waiter.End.TrySetResult());
-            else if (run.HasAnswer && waiters.Exists(waiter => waiter.Answer is not null))
-                await ReleaseAnsweredAsync(id, waiters);
+            if (unfinished.TryGetValue(id, out var run))
+                await ReleaseUnfinishedAsync(id, run.HasIncident, run.HasAnswer);
+            else
+                Release(WaitersOf(id));
         }
     }
+
+    private async Task ReleaseUnfinishedAsync(string run, bool hasIncident, bool hasAnswer)
+    {
+        var waiters = WaitersOf(run);
+        try
+        {
+            if (hasIncident && await runtime.HasSettledAsync(run))
+                Release(waiters);
+            else if (hasAnswer && waiters.Exists(waiter => waiter.Answer is not null))
+                await ReleaseAnsweredAsync(run, waiters);
+        }
+        catch (Exception exception) when (!IsOfDatabase(exception))
+        {
+            // No wait makes the run readable. Its callers get the fault when they read its result.
+            log.LogError(exception, "Run '{InstanceId}' cannot be read, so its callers stop waiting.", run);
+            Release(waiters);
+        }
+    }
+
+    private static void Release(List<Waiter> waiters) => waiters.ForEach(waiter => waiter.End.TrySetResult());
+
+    private static bool IsOfDatabase(Exception? exception) =>
+        exception is DbException or StoreException or TimeoutException || (exception is not null && IsOfDatabase(exception.InnerException));
 
     private async Task ReleaseAnsweredAsync(string run, List<Waiter> waiters)
     {

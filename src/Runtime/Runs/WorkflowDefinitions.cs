@@ -2,6 +2,7 @@ using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Definitions.Expressions;
 using Masterplan.Runtime.Execution;
 using Masterplan.Runtime.Execution.Hosts;
 using Masterplan.Runtime.Execution.Triggers;
@@ -137,7 +138,9 @@ internal sealed partial class WorkflowDefinitions(
     public IReadOnlyList<string> Warnings(JsonObject document) =>
     [
         .. UnreachableSteps.Warnings(document, reader.Registry),
+        .. IdleTriggers.Warnings(reader.TryRead(document).Graph, time.GetUtcNow()),
         .. reader.IgnoredInputs(document).Select(input => input.ToString()),
+        .. ScriptMembers.Warnings(new(document)),
         .. new UnknownVariables(new(document)).Warnings,
     ];
 

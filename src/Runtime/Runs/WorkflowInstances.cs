@@ -1,12 +1,13 @@
 using Masterplan.Runtime.Activities.Scheduling;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Json;
 using Masterplan.Runtime.Store;
 
 namespace Masterplan.Runtime.Runs;
 
-internal sealed class WorkflowInstances(RuntimeStore store) : IWorkflowInstances
+internal sealed class WorkflowInstances(RuntimeStore store, WorkflowGraphs graphs) : IWorkflowInstances
 {
     private const int DeleteBatch = 200;
     private const int ReadBatch = 500;
@@ -136,9 +137,10 @@ internal sealed class WorkflowInstances(RuntimeStore store) : IWorkflowInstances
         var ids = new List<string> { instanceId };
         if (includeDescendants)
             ids.AddRange((await TreeAsync(context, instanceId, cancellationToken)).Select(row => row.Id));
-        return await context.Incidents.AsNoTracking().Where(incident => ids.Contains(incident.InstanceId)
-            && (includeResolved || incident.ResolvedAt == null))
+        var incidents = await context.Incidents.AsNoTracking()
+            .Where(incident => ids.Contains(incident.InstanceId) && (includeResolved || incident.ResolvedAt == null))
             .ListWithVersionsAsync(context, cancellationToken);
+        return await incidents.DescribeOpenAsync(context, graphs, cancellationToken);
     }
 
     public async Task<IReadOnlyList<Incident>> OpenIncidentsAsync(CancellationToken cancellationToken = default)

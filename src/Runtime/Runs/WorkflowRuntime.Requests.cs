@@ -25,14 +25,28 @@ internal sealed partial class WorkflowRuntime
 
         foreach (var run in suspended.Where(run => newer.ContainsKey(run.Id)))
         {
-            if (run.SubStatus == WorkflowSubStatus.Interrupted)
-                throw new RunStateException(instanceId, $"Run '{run.Id}' cannot be loaded, so it cannot change its version.");
-            if (await versions.RefusalAsync(run, newer[run.Id].Id) is { } refusal)
+            var refusal = await versions.RefusalAsync(await ReadToChangeAsync(run, "version"), newer[run.Id].Id);
+            if (refusal is not null)
                 throw new RunStateException(instanceId, refusal);
         }
 
         var payloads = newer.ToDictionary(pair => pair.Key, pair => RuntimeJson.Serialize(pair.Value.Id));
         await ResolveAsync(WorkItemKind.Retry, instanceId, incidentId: null, payloads, cancellationToken);
+    }
+
+    public async Task RetryWithInputAsync(
+        string instanceId, IReadOnlyDictionary<string, object?> values, CancellationToken cancellationToken = default)
+    {
+        var run = (await UnfinishedTreeAsync(instanceId, cancellationToken)).Find(member => member.Id == instanceId);
+        if (run is not { IncidentCount: > 0 })
+            throw new RunStateException(
+                instanceId, $"No step of run '{instanceId}' itself has failed, and a workflow that it has called keeps its inputs.");
+        var refusal = InputChanges.RefusalOf(await ReadToChangeAsync(run, "inputs"), values);
+        if (refusal is not null)
+            throw new RunStateException(instanceId, refusal);
+
+        var input = RuntimeJson.Serialize(values);
+        await ResolveAsync(WorkItemKind.Retry, instanceId, incidentId: null, new() { [run.Id] = input }, cancellationToken);
     }
 
     public Task CancelAsync(string instanceId, CancellationToken cancellationToken = default) =>
@@ -75,6 +89,18 @@ internal sealed partial class WorkflowRuntime
             return false;
         await PutAsync([Item(instance, WorkItemKind.ResumeBookmark, bookmarkId, input is null ? null : RuntimeJson.Serialize(input))]);
         return true;
+    }
+
+    /// <summary>A copy of the stored run, to check a change before it is requested.</summary>
+    private async Task<WorkflowExecutionContext> ReadToChangeAsync(InstanceRow run, string subject)
+    {
+        if (run.SubStatus == WorkflowSubStatus.Interrupted)
+            throw new RunStateException(run.Id, $"Run '{run.Id}' cannot be loaded, so it cannot change its {subject}.");
+
+        await using var context = store.Read();
+        var parts = await store.Queries.Parts(context, run.Id).ToListAsync();
+        var graph = await graphs.GetAsync(run.DefinitionVersionId);
+        return InstanceRestorer.Restore(new(run, parts, [], []), graph, services, CancellationToken.None);
     }
 
     private async Task CancelAsync(string instanceId, bool isForced, CancellationToken cancellationToken)
@@ -161,6 +187,9 @@ internal sealed partial class WorkflowRuntime
             .ToListAsync(cancellationToken);
         if (incidents.Count == 0)
             throw await NothingOpenAsync(context, kind, instanceId, incidentId, cancellationToken);
+        if (kind == WorkItemKind.Skip)
+            RefuseSkips(instanceId, await incidents.DescribeOpenAsync(context, graphs, cancellationToken));
+
         var items = incidents.ConvertAll(incident =>
             Item(incident.InstanceId, kind, incident.ActivityInstanceId, payloads.GetValueOrDefault(incident.InstanceId)));
         await store.WriteAsync(session =>
@@ -170,6 +199,15 @@ internal sealed partial class WorkflowRuntime
         });
         foreach (var item in items)
             queue.Signal(item.InstanceId);
+    }
+
+    private static void RefuseSkips(string instanceId, List<Incident> incidents)
+    {
+        if (incidents.Find(incident => incident.SkipRefusal is not null) is not { } refused)
+            return;
+
+        var problem = $"The step '{refused.DisplayName}' cannot be skipped. {refused.SkipRefusal} Retry the step, or cancel the run.";
+        throw new RunStateException(instanceId, problem);
     }
 
     /// <summary>If two users resolve an incident at once, the first one wins and the second one gets an error.</summary>

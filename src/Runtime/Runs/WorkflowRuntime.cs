@@ -9,6 +9,7 @@ using Masterplan.Runtime.Store;
 namespace Masterplan.Runtime.Runs;
 
 internal sealed partial class WorkflowRuntime(
+    IServiceProvider services,
     RuntimeStore store,
     WorkflowGraphs graphs,
     RunQueue queue,

@@ -41,7 +41,7 @@ internal static class AddressedEvents
     public static EventOutcome Send(WriteSession session, PublishedEvent published, List<string> waiting, DateTimeOffset now)
     {
         var target = (published.InstanceId is null ? ByCorrelation : ByInstance) + published.Name;
-        var runs = waiting.Count > 0 ? [.. waiting.Distinct()] : Unfinished(session, published);
+        var runs = waiting.Count > 0 ? [.. waiting.Distinct()] : Unfinished(session, published).FindAll(published.MayContinue);
         var full = runs.FindAll(run => !HasRoom(run));
         foreach (var run in runs.Except(full))
         {

@@ -42,6 +42,7 @@ internal static class EventPublication
         var waiting = session.Rows(
             Waiting, row => (Bookmark: row.GetString(0), Instance: row.GetString(1)), EventStimulus.BookmarkName, HashOf(published.Name),
             published.CorrelationId, published.InstanceId);
+        waiting.RemoveAll(found => !published.MayContinue(found.Instance));
         var runs = waiting.ConvertAll(found => found.Instance);
         if (published.IsKept)
             return AddressedEvents.Send(session, published, runs, now);

@@ -102,7 +102,7 @@ internal static class StartQueue
         var members = Read(session, definitionId);
         var next = members.FindAll(member => member.Ticket is { } ticket && !Ahead(members, ticket).Any()).ConvertAll(member => member.Id);
         foreach (var run in next)
-            session.Add(CheckpointStatements.WorkItem(new(TurnOf(run), run, WorkItemKind.ResumeBookmark, TurnOf(run), null, now)));
+            session.Add(CheckpointStatements.WorkItem(new(BookmarkOf(run), run, WorkItemKind.ResumeBookmark, BookmarkOf(run), null, now)));
         return next;
     }
 
@@ -122,7 +122,7 @@ internal static class StartQueue
 
     private static SqlStatement BookmarkOf(InstanceRow run, Ticket ticket) => CheckpointStatements.Bookmark(run.Id, new()
     {
-        Id = TurnOf(run.Id),
+        Id = BookmarkOf(run.Id),
         Name = BookmarkName,
         Hash = run.DefinitionId,
         Payload = ticket,
@@ -135,7 +135,7 @@ internal static class StartQueue
     private static Ticket TicketOf(long number, ActivationStrategy strategy, string? correlationId) =>
         new(number, strategy == ActivationStrategy.QueuedSingleton ? null : correlationId);
 
-    private static string TurnOf(string run) => $"{run}-turn";
+    private static string BookmarkOf(string run) => $"{run}-turn";
 
     private static string LockOf(string definitionId) => $"activation {definitionId}";
 

@@ -1,8 +1,10 @@
 using System.ComponentModel;
-using Masterplan.Host.Access;
-using Masterplan.Host.Elsa.Requests;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Clusters.Backups;
+using Masterplan.Server.Elsa.Requests;
+using Masterplan.Server.SignIn;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 internal static class AccessEndpoints
 {
@@ -16,7 +18,7 @@ internal static class AccessEndpoints
         admins.MapKeys();
         admins.MapGet("/audit", ReadAuditAsync).Answers<IReadOnlyList<AuditEntry>>("Who did what to which cluster, newest first.", 400);
         admins.MapGet("/audit/check", (HttpContext context, CancellationToken token) =>
-            new Clusters.Backups.BucketAudit(context.RequestServices, token).CheckAsync())
+            new BucketAudit(context.RequestServices, token).CheckAsync())
             .Answers<AuditCheck>("Whether a line of the audit log was changed or removed.");
     }
 

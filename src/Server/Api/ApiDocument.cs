@@ -1,14 +1,15 @@
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Status;
-using Masterplan.Host.Clusters.Steering;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Monitoring.Status;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Server.Elsa.Requests;
+using Masterplan.Server.SignIn;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.OpenApi;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 internal static class ApiDocument
 {
@@ -17,6 +18,7 @@ internal static class ApiDocument
     public static void AddApiDocument(this IServiceCollection services) => services.AddOpenApi(Name, options =>
     {
         options.ShouldInclude = description => description.RelativePath?.StartsWith("api/", StringComparison.Ordinal) == true;
+        options.AddSchemaTransformer(new CodeComments());
         options.AddOperationTransformer((operation, context, _) =>
         {
             var demanded = context.Description.ActionDescriptor.EndpointMetadata.OfType<IAuthorizeData>().Select(demand => demand.Policy)
@@ -49,7 +51,8 @@ internal static class ApiDocument
         var key = new OpenApiParameter
         {
             Name = "Idempotency-Key", In = ParameterLocation.Header, Schema = new OpenApiSchema { Type = JsonSchemaType.String },
-            Description = "The same key gives the same run and the same answer.",
+            Description = "A repeated request gets the same run, and the header Idempotent-Replayed. "
+                + "Another request with this key gets 400.",
         };
         var prefer = new OpenApiParameter
         {

@@ -1,14 +1,15 @@
 using System.ComponentModel;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Apply;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Plans;
-using Masterplan.Host.Clusters.Steering;
-using Masterplan.Host.Elsa.Requests;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Apply;
+using Masterplan.Operations.Plans;
+using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Authoring;
+using Masterplan.Server.Elsa.Requests;
+using Masterplan.Server.SignIn;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 internal static class ApplyPlanEndpoint
 {
@@ -53,7 +54,7 @@ internal static class ApplyPlanEndpoint
     /// <summary>The cause of a suspension may prevent a plan too, and would hide the run.</summary>
     private static async Task RefuseJoinAsync(OperationScope scope)
     {
-        var same = await scope.Get<ClusterRuns>().SameAsync(WorkflowIds.Apply, scope.Input, scope.CancellationToken);
+        var same = await scope.Get<StartChecks>().SameAsync(WorkflowIds.Apply, scope.Input, scope.CancellationToken);
         if (same is not null)
             throw new AlreadyRunningException(WorkflowIds.Apply, scope.Cluster, same, WorkflowIds.Apply);
     }

@@ -1,6 +1,6 @@
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 /// <summary>Kestrel refuses a large or incomplete body while it is read, which may be before any endpoint runs.</summary>
 internal static class BodyLimit

@@ -1,8 +1,8 @@
-using Masterplan.Host.Elsa.Requests;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
+using Masterplan.Server.Elsa.Requests;
 using Microsoft.AspNetCore.Http.Metadata;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 /// <summary>ASP.NET binds a body to a parameter before any filter runs, and refuses it without a reason.</summary>
 internal static class BoundBodies

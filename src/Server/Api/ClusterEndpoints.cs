@@ -6,24 +6,25 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 using Masterplan.Activities.Undeletion;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Backups;
-using Masterplan.Host.Clusters.Bootstrap;
-using Masterplan.Host.Clusters.Certificates;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Plans;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Clusters.Status;
-using Masterplan.Host.Clusters.Steering;
-using Masterplan.Host.Clusters.Upgrades;
-using Masterplan.Host.Elsa.Definitions.Shipped;
-using Masterplan.Host.Elsa.Requests;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Backups;
+using Masterplan.Operations.Clusters.Bootstrap;
+using Masterplan.Operations.Clusters.Certificates;
+using Masterplan.Operations.Clusters.Upgrades;
+using Masterplan.Operations.Monitoring.Status;
+using Masterplan.Operations.Plans;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Runs.Reservations;
+using Masterplan.Operations.Setup;
+using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Store;
+using Masterplan.Server.Elsa.Definitions.Shipped;
+using Masterplan.Server.Elsa.Requests;
+using Masterplan.Server.SignIn;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 internal static class ClusterEndpoints
 {
@@ -80,11 +81,11 @@ internal static class ClusterEndpoints
             .Does("Releases the reboot lock of a machine, or the disruption lock of a run that has ended.", 404, 409);
         known.MapDelete("/reboot-lock/{machine}", ReleaseRebootLockAsync).Audited("Take the reboot lock", AccessRole.Operator)
             .Does("Releases the reboot lock of a machine, which its machine id names.", 404);
-        known.MapGet("/kubeconfig", KubeconfigAsync).Audited(IssuedKubeconfigs.Reading)
+        known.MapGet("/kubeconfig", KubeconfigAsync).Audited(HeldCredentials.ReadKubeconfig)
             .Prints(Yaml, "A kubeconfig with a new certificate for one person. Each is recorded.", 404, 409);
         known.MapGet("/kubeconfig/sign-in", SignInAsync)
             .Prints(Yaml, "A kubeconfig without secrets, for people who sign in at the cluster's identity provider.", 404, 409);
-        known.MapGet("/ssh-key", SshKey).Audited("Read the SSH key")
+        known.MapGet("/ssh-key", SshKey).Audited(HeldCredentials.ReadSshKey)
             .Prints(Pem, "The private key with which the user core logs in to every node. Each reading is recorded.", 404);
     }
 

@@ -1,11 +1,12 @@
 using Masterplan.Activities.Approvals;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Schedules;
-using Masterplan.Host.Elsa.Runs;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Schedules;
+using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Execution.Triggers;
+using Masterplan.Server.SignIn;
 using Microsoft.AspNetCore.Authorization;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 /// <summary>
 /// Keeps limited operators from other clusters. A route for operators names its subject in its path, or checks its body itself.

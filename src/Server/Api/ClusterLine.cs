@@ -1,8 +1,8 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Runs;
+using Masterplan.Operations.Runs;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 /// <summary>A cluster with the run under way.</summary>
 internal sealed record ClusterLine(string Name, string Version, DateTimeOffset CreatedAt, RunLine? Run)

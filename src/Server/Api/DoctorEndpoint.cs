@@ -3,16 +3,16 @@ using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Bootstrap;
-using Masterplan.Host.Clusters.Doctor;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Status;
-using Masterplan.Host.Clusters.Steering;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Bootstrap;
+using Masterplan.Operations.Monitoring.Doctor;
+using Masterplan.Operations.Monitoring.Status;
+using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 internal sealed record DoctorRequest(
     [property: Description("The cluster's name. Without a spec, it must exist.")] string? Cluster = null,

@@ -1,11 +1,12 @@
 using System.ComponentModel;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Plans;
-using Masterplan.Host.Clusters.Steering;
-using Masterplan.Host.Elsa.Requests;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Plans;
+using Masterplan.Operations.Steering;
+using Masterplan.Server.Elsa.Requests;
+using Masterplan.Server.SignIn;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 /// <summary>Previews an operation. The body has the inputs that its start would get.</summary>
 internal static class DryRunEndpoint
@@ -27,7 +28,7 @@ internal static class DryRunEndpoint
 
         var declared = await services.GetRequiredService<WorkflowWalk>().InputsOfAsync(operation, token);
         var input = RunInputReader.Read(operation, declared, inputs, name);
-        await services.GetRequiredService<ClusterRuns>().CheckAloneAsync(operation, input, context.User.IsAtLeast(AccessRole.Admin), token);
+        await services.GetRequiredService<StartChecks>().CheckAloneAsync(operation, input, context.User.IsAtLeast(AccessRole.Admin), token);
         return Results.Ok<object>(await services.GetRequiredService<RunPreviews>().ReadAsync(operation, input, token));
     }
 }

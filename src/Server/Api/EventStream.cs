@@ -1,7 +1,7 @@
-using Masterplan.Host.Access;
+using Masterplan.Operations.Access;
 using Masterplan.Runtime.Json;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 internal sealed class EventStream(HttpResponse response, TimeProvider clock)
 {

@@ -2,7 +2,7 @@ using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.WebUtilities;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 /// <summary>Replaces a request's response with one that any connection can deliver. It holds at most a pipe's buffer.</summary>
 internal sealed class HeldAnswer : HttpResponseFeature, IHttpRequestLifetimeFeature, IDisposable

@@ -1,37 +1,29 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Access;
-using Masterplan.Host.Elsa.Definitions.Shipped;
-using Masterplan.Host.Elsa.Requests;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Execution.Triggers;
 using Masterplan.Runtime.Json;
+using Masterplan.Server.Elsa.Definitions.Shipped;
+using Masterplan.Server.Elsa.Requests;
 using Microsoft.AspNetCore.Http.Features;
-using Microsoft.AspNetCore.Routing.Patterns;
-using Microsoft.AspNetCore.Routing.Template;
 using Microsoft.Extensions.Primitives;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 internal sealed class HttpRoute(HttpEndpointStimulus endpoint)
 {
-    private readonly TemplateMatcher _matcher = new(new RouteTemplate(RoutePatternFactory.Parse(endpoint.Path.Trim('/'))), []);
+    public HttpPath Path { get; } = new(endpoint);
 
     /// <summary>Null if anyone may call.</summary>
     public AccessRole? Role => WorkflowAccess.RoleOf(endpoint);
 
-    public TimeSpan? Timeout => endpoint.RequestTimeout;
-
     /// <summary>Routes with fewer parameters are more specific.</summary>
-    public int FreeParts => _matcher.Template.Parameters.Count;
+    public int FreeParts => Path.Parameters;
 
-    public RouteValueDictionary? Match(PathString path, string asked)
-    {
-        var values = new RouteValueDictionary();
-        return endpoint.Method.Equals(asked, StringComparison.OrdinalIgnoreCase) && _matcher.TryMatch(path, values) ? values : null;
-    }
+    public RouteValueDictionary? Match(PathString path, string asked) => Path.Match(path, asked);
 }
 
 internal sealed class HttpRoutes(IWorkflowDefinitions definitions, IHttpWaits waits, ShippedWorkflows shipped)
@@ -43,9 +35,13 @@ internal sealed class HttpRoutes(IWorkflowDefinitions definitions, IHttpWaits wa
     {
         var providing = shipped.Providing;
         var mayCome = !providing.IsCompleted;
-        foreach (var (start, route) in await RoutesAsync(cancellationToken))
-            if (route.Match(path, method) is { } values)
-                return (start, route, values);
+        var matching = (await RoutesAsync(cancellationToken)).Where(one => one.Route.Match(path, method) is not null).ToList();
+        foreach (var (start, route) in matching)
+        {
+            if (matching.Count == 1 || !matching.Exists(other => other.Route.Path.IsNarrowerThan(route.Path)))
+                return (start, route, route.Match(path, method)!);
+        }
+
         if (!mayCome)
             return null;
 

@@ -1,7 +1,7 @@
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 /// <summary>
 /// Reports a bug of the host as one, so that a command blames neither its input nor the network.

@@ -1,10 +1,10 @@
 using System.ComponentModel;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Access;
-using Masterplan.Host.Elsa.Definitions.Shipped;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Setup;
+using Masterplan.Server.Elsa.Definitions.Shipped;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 internal static class KeyEndpoints
 {
@@ -16,6 +16,8 @@ internal static class KeyEndpoints
             .Answers<IReadOnlyList<KeyLine>>("All API keys with their roles, limits, creators and last uses.");
         admins.MapPost("/keys/{name}", AddAsync).Audited(Persons.KeyCreation)
             .Answers<NewKey>("Creates an API key. The answer is the only place where it can be read.", 400);
+        admins.MapGet("/keys/{name}/credentials", (string name, HttpContext context) => CredentialsAsync(name, context))
+            .Answers<Credentials>("The valid kubeconfigs and the secrets that were fetched with an API key of this name.");
         admins.MapDelete("/keys/{name}", RemoveAsync).Audited(Remove).Does("Removes an API key.", 404);
     }
 
@@ -42,6 +44,9 @@ internal static class KeyEndpoints
 
     public static async Task<List<KeyLine>> OfPersonAsync(string person, IServiceProvider services) =>
         (await ListAsync(services)).FindAll(key => Persons.AreSame(key.Creator, person));
+
+    public static Task<Credentials> CredentialsAsync(string name, HttpContext context) =>
+        UserEndpoints.CredentialsAsync(Principals.KeyPrefix + name, context);
 
     public static async Task<NewKey> AddAsync(string name, KeyRequest request, HttpContext context)
     {

@@ -1,8 +1,9 @@
 using Masterplan.Activities.KeyRings;
-using Masterplan.Host.Access;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Setup;
+using Masterplan.Server.SignIn;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 /// <summary>No route returns a key. An admin copies the ring on the server's machine.</summary>
 internal static class KeyRingEndpoints

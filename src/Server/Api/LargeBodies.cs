@@ -2,9 +2,9 @@ using System.Threading.RateLimiting;
 using Masterplan.Runtime.Json;
 using Microsoft.AspNetCore.WebUtilities;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
-/// <summary>A run needs many times the size of its request in memory, so large requests wait for their turn in a file.</summary>
+/// <summary>A run needs many times the size of its request in memory, so large requests wait for room in a file.</summary>
 internal sealed class LargeBodies(RequestDelegate next, TimeProvider clock, ConcurrencyLimiter bytes)
 {
     private const int Small = 64 * 1024;
@@ -27,15 +27,15 @@ internal sealed class LargeBodies(RequestDelegate next, TimeProvider clock, Conc
         : Task.FromResult(parse());
 
     /// <summary>For a request whose body is stored, and whose caller now waits.</summary>
-    public static void EndTurn(HttpContext context) => context.Features.Get<RateLimitLease>()?.Dispose();
+    public static void ReleaseRoom(HttpContext context) => context.Features.Get<RateLimitLease>()?.Dispose();
 
     public async Task InvokeAsync(HttpContext context)
     {
         var size = context.Request.Path.StartsWithSegments(WorkflowRequests.Base) ? await ReceiveAsync(context) : 0;
-        using var turn = size > Small ? await AwaitTurnAsync(size, context.RequestAborted) : null;
-        if (size <= Small || turn is { IsAcquired: true })
+        using var room = size > Small ? await WaitForRoomAsync(size, context.RequestAborted) : null;
+        if (size <= Small || room is { IsAcquired: true })
         {
-            context.Features.Set(turn);
+            context.Features.Set(room);
             await next(context);
             return;
         }
@@ -45,7 +45,7 @@ internal sealed class LargeBodies(RequestDelegate next, TimeProvider clock, Conc
         await Problems.Of(StatusCodes.Status503ServiceUnavailable, Detail).ExecuteAsync(context);
     }
 
-    /// <summary>A slow sender must not hold a turn.</summary>
+    /// <summary>A slow sender must not take up room.</summary>
     private static async Task<long> ReceiveAsync(HttpContext context)
     {
         var request = context.Request;
@@ -58,7 +58,7 @@ internal sealed class LargeBodies(RequestDelegate next, TimeProvider clock, Conc
         return request.Body.Length;
     }
 
-    private async Task<RateLimitLease?> AwaitTurnAsync(long size, CancellationToken aborted)
+    private async Task<RateLimitLease?> WaitForRoomAsync(long size, CancellationToken aborted)
     {
         using var limit = new CancellationTokenSource(LongestWait, clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, aborted);

@@ -1,11 +1,12 @@
 using System.ComponentModel;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Certificates;
-using Masterplan.Host.Clusters.Leaving;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Certificates;
+using Masterplan.Operations.Clusters.Leaving;
+using Masterplan.Server.SignIn;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 internal sealed record ArchiveReceipt(
     [property: Description("The archive's header Masterplan-Backup.")] string? Backup,
@@ -22,7 +23,7 @@ internal static class LeavingEndpoints
 
     public static void MapLeaving(this RouteGroupBuilder cluster)
     {
-        cluster.MapGet("/backups/{id}/archive", ArchiveAsync).Audited(IssuedKubeconfigs.ReadingKeys)
+        cluster.MapGet("/backups/{id}/archive", ArchiveAsync).Audited(HeldCredentials.ReadAllKeys)
             .Prints(Tar, "A tar file with a backup, or 'latest', and all keys of the cluster, unencrypted. Each is recorded.", 400, 404);
         cluster.MapGet("/written-out", WrittenOutAsync).Demand(AccessRole.Admin)
             .Answers<WrittenOut>("Whether the cluster's current keys have been written to a file.", 404);

@@ -1,11 +1,12 @@
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Plans;
-using Masterplan.Host.Clusters.Steering;
-using Masterplan.Host.Elsa.Requests;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Plans;
+using Masterplan.Operations.Steering;
+using Masterplan.Server.Elsa.Requests;
+using Masterplan.Server.SignIn;
 using Microsoft.OpenApi;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 /// <summary>Lists the losses of an operation. The query has the inputs that its workflow would get.</summary>
 internal static class LossesEndpoint
@@ -26,7 +27,7 @@ internal static class LossesEndpoint
                 return Task.CompletedTask;
             });
 
-    private static async Task<IReadOnlyList<string>> AnswerAsync(string name, HttpContext context, ClusterRuns runs, RunPreviews previews)
+    private static async Task<IReadOnlyList<string>> AnswerAsync(string name, HttpContext context, StartChecks runs, RunPreviews previews)
     {
         var query = context.Request.Query;
         var operation = Destructive.FirstOrDefault(one => one.Id == query[Workflow])

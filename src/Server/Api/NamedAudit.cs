@@ -1,7 +1,7 @@
-using Masterplan.Host.Access;
-using Masterplan.Host.Elsa.Definitions.Shipped;
+using Masterplan.Operations.Access;
+using Masterplan.Server.Elsa.Definitions.Shipped;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 /// <summary>Reads the audit log with the names of users' workflows. Their ids are random, and many lines have only those.</summary>
 internal sealed class NamedAudit(AuditLog log, WorkflowNames names, ShippedWorkflows shipped)

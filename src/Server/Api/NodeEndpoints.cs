@@ -3,14 +3,16 @@ using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Nodes;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Steering;
-using Masterplan.Host.Clusters.Support;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Certificates;
+using Masterplan.Operations.Monitoring.Nodes;
+using Masterplan.Operations.Monitoring.Support;
+using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Json;
+using Masterplan.Server.SignIn;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 internal sealed record SshRequest([property: Description("The command, for the audit log. Empty for a shell.")] string? Command = null);
 
@@ -23,7 +25,7 @@ internal static class NodeEndpoints
     {
         cluster.MapGet("/nodes/{node}/logs", LogsAsync).Demand(AccessRole.Operator)
             .Answers<LogPage>("The last lines of a unit or a static pod, without known secrets. Needs no API server.", 400, 404);
-        cluster.MapPost("/nodes/{node}/ssh", LoginAsync).Audited("Log in to a node")
+        cluster.MapPost("/nodes/{node}/ssh", LoginAsync).Audited(HeldCredentials.LogInToNode)
             .Answers<NodeLogin>("The private key, the way to a node and its host keys. Each request is recorded.", 400, 404);
         cluster.MapGet("/nodes/{node}/console", ConsoleAsync).Audited("Open a node's console")
             .Answers<NodeConsole>("A page of Exoscale that shows the node's screen. It is valid for 60 seconds.", 400, 404);

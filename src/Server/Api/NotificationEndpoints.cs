@@ -1,14 +1,15 @@
 using System.ComponentModel;
 using Masterplan.Activities.Notifications;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Notifications;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Clusters.Certificates;
+using Masterplan.Operations.Monitoring.Notifications;
+using Masterplan.Operations.Setup;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 internal static class NotificationEndpoints
 {
-    public const string Addition = "Add a channel";
+    public const string Addition = HeldCredentials.AddChannel;
     public const string Removal = "Remove a channel";
     public const string Test = "Test a channel";
 
@@ -44,7 +45,7 @@ internal static class NotificationEndpoints
             To = request.To ?? [],
         };
         channels.Add(channel);
-        AuditTrail.Describe($"Add a channel: {name} ({channel.Kind})");
+        AuditTrail.Describe($"{Addition}: {name} ({channel.Kind})");
         response.Headers.CacheControl = "no-store";
         return new(name, channel.Kind, channel.SigningKey);
     }

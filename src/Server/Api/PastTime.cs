@@ -1,6 +1,6 @@
 using Masterplan.Runtime.Json;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 /// <summary>Reads the times by which runs are filtered.</summary>
 internal static class PastTime

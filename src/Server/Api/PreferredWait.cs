@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 /// <summary>Reads <c>Prefer: wait=SECONDS</c> as RFC 7240 says: the first one counts, and a malformed one is ignored.</summary>
 internal static partial class PreferredWait

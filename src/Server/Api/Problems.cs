@@ -1,17 +1,17 @@
 using Masterplan.Activities.Steps;
 using Masterplan.Exoscale;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Approvals;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Clusters.Schedules;
-using Masterplan.Host.Elsa.Requests;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Approvals;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Schedules;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Store;
 using Masterplan.Runtime.Store.Engines.Postgres;
+using Masterplan.Server.Elsa.Requests;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 /// <summary>Problem details (RFC 9457), with each fault under its path.</summary>
 internal static class Problems

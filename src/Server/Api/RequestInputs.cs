@@ -1,12 +1,12 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Json;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 /// <summary>Reads the inputs of a user's workflow from one request, and checks them as `run` does.</summary>
 internal sealed partial class RequestInputs(
@@ -98,9 +98,9 @@ internal sealed partial class RequestInputs(
         _faults.AddRange(OwnInputs.Misfits(workflow, cluster));
         try
         {
-            await OwnStartCheck.PassAsync(services, workflow, cluster, token);
+            await UsersWorkflows.CheckNamesAsync(services, workflow, cluster, token);
         }
-        catch (MasterplanException refusal) when (refusal is ConfigurationException or SecretException or OldRecordsException)
+        catch (ConfigurationException refusal)
         {
             _faults.Add(new(RunInput.ClusterName, refusal.Message));
         }

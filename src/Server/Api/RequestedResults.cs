@@ -1,10 +1,11 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Elsa.Definitions.Files;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Server.Elsa.Definitions.Files;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 /// <summary>The canned results that come with the start of a run.</summary>
 internal static class RequestedResults

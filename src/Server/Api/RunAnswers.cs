@@ -1,50 +1,40 @@
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Elsa.Requests;
-using Masterplan.Host.Elsa.Runs;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Execution.Triggers;
 using Masterplan.Runtime.Runs;
+using Masterplan.Server.Elsa.Requests;
+using Masterplan.Server.Elsa.Runs;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 /// <summary>
 /// Answers the requests to a user's workflow. Unless its author or its caller asks for a wait, a request ends when a step has to wait.
 /// </summary>
 internal sealed class RunAnswers(
     IHttpAnswers answers,
-    IWorkflowRuntime runtime,
     IRunResults kept,
     FirstExecution first,
     WaitingCallers callers,
     RunResultReader results)
 {
-    public Task<IResult> StartAsync(HttpContext context, WebhookCall call, StartRequest start, TimeSpan? timeout, string? cluster)
+    public Task<IResult> StartAsync(HttpContext context, WebhookCall call, HttpStart trigger, Func<Task<Receipt>> start)
     {
-        var caller = new Caller(call.Request.Id, call.IsOfKnownSender, new(), cluster, start.TriggerActivityId);
-        return (PreferredWait.Of(context.Request) ?? timeout) is { } longest
-            ? PatientlyAsync(context, caller, longest, () => runtime.StartAsync(start, context.RequestAborted))
-            : PromptlyAsync(context, caller, started => first.StartAsync(start, context.RequestAborted, started: started));
+        var caller = new Caller(call.Request.Id, call.IsOfKnownSender, trigger.ActivityId);
+        return (PreferredWait.Of(context.Request) ?? trigger.Endpoint.RequestTimeout) is { } longest
+            ? PatientlyAsync(context, caller, longest, start)
+            : PromptlyAsync(context, caller, start, bookmark: null);
     }
 
-    public Task<IResult> ResumeAsync(HttpContext context, WebhookCall call, string run, string bookmark, TimeSpan? timeout)
+    public Task<IResult> ResumeAsync(HttpContext context, WebhookCall call, HttpWait? wait, Func<Task<Receipt>> resume)
     {
-        var caller = new Caller(call.Request.Id, call.IsOfKnownSender, new(call.Request.Id), Cluster: null, Trigger: null);
-        var input = call.Request.ToInput();
-        return (PreferredWait.Of(context.Request) ?? timeout) is { } longest
-            ? PatientlyAsync(context, caller, longest, TriggerAsync)
-            : PromptlyAsync(context, caller, Resume);
-
-        Task<string> Resume(Action<string> started)
-        {
-            started(run);
-            return first.ResumeAsync(run, bookmark, input, context.RequestAborted);
-        }
-
-        async Task<string> TriggerAsync() => await runtime.TriggerBookmarkAsync(bookmark, input, context.RequestAborted)
-            ? run
-            : throw new RunStateException(run, $"Run '{run}' has just received another request for this step.");
+        var caller = new Caller(call.Request.Id, call.IsOfKnownSender, Trigger: null);
+        return (PreferredWait.Of(context.Request) ?? wait?.Endpoint.RequestTimeout) is { } longest
+            ? PatientlyAsync(context, caller, longest, resume)
+            : PromptlyAsync(context, caller, resume, wait?.BookmarkId);
     }
 
     /// <summary>A workflow's own response has no other place for the run's id.</summary>
@@ -87,15 +77,13 @@ internal sealed class RunAnswers(
         return caller.Awaited.In(result);
     }
 
-    private async Task<IResult> PromptlyAsync(HttpContext context, Caller caller, Func<Action<string>, Task<string>> run)
+    private async Task<IResult> PromptlyAsync(HttpContext context, Caller caller, Func<Task<Receipt>> move, string? bookmark)
     {
         using var expected = answers.Expect(caller.Request);
-        var started = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var running = run(started.SetResult);
-        await Task.WhenAny(expected.Answer, running);
-
+        var receipt = await first.AwaitAsync(move, bookmark, expected.Answer, context.RequestAborted);
         var isAnswered = expected.Answer.IsCompleted;
-        var id = isAnswered ? await Task.WhenAny(started.Task, running).Unwrap() : await running;
+        var id = receipt.Run;
+        caller = caller.With(receipt);
         context.Concerns(caller.Cluster, id);
         NameRun(context.Response, id);
         if (isAnswered)
@@ -105,14 +93,16 @@ internal sealed class RunAnswers(
         return AnswerIn(result, caller) is { } answer ? Written(answer, context.Response) : Unanswered(result.Run, caller);
     }
 
-    private async Task<IResult> PatientlyAsync(HttpContext context, Caller caller, TimeSpan longest, Func<Task<string>> run)
+    private async Task<IResult> PatientlyAsync(HttpContext context, Caller caller, TimeSpan longest, Func<Task<Receipt>> move)
     {
         if (callers.Enter(context) is { } refusal)
             return refusal;
 
         var expected = answers.Expect(caller.Request);
         context.Response.RegisterForDispose(expected);
-        var id = await run();
+        var receipt = await move();
+        var id = receipt.Run;
+        caller = caller.With(receipt);
         context.Concerns(caller.Cluster, id);
 
         var wait = new CallerWait([id], longest) { Answer = caller.Awaited, Early = expected.Answer };
@@ -135,5 +125,17 @@ internal sealed class RunAnswers(
     }
 
     /// <summary>The trigger is the endpoint that starts the run, and null for a later request.</summary>
-    private sealed record Caller(string Request, bool IsKnownSender, AwaitedAnswer Awaited, string? Cluster, string? Trigger);
+    private sealed record Caller(string Request, bool IsKnownSender, string? Trigger)
+    {
+        public string? Cluster { get; init; }
+
+        public AwaitedAnswer Awaited { get; init; } = new();
+
+        /// <summary>The replay of a later request waits for the answer to the first one.</summary>
+        public Caller With(Receipt receipt) => this with
+        {
+            Cluster = receipt.Cluster,
+            Awaited = Trigger is null ? new(receipt.RequestId ?? Request) : new(),
+        };
+    }
 }

@@ -1,12 +1,12 @@
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Clusters.Steering;
-using Masterplan.Host.Elsa.Requests;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Setup;
+using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Authoring;
+using Masterplan.Server.Elsa.Requests;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 internal static class RunEndpoints
 {
@@ -19,10 +19,10 @@ internal static class RunEndpoints
             .Answers<RunSummary>("How a run ended, or why it cannot continue by itself. If the run has a webhook, the answer waits some "
                 + "seconds for it.", 404);
         foreach (var action in RunAction.All)
-            api.MapPost($"/runs/{{id}}/{action.Name}", (string id, HttpContext context, RunSteering steering, CancellationToken token) =>
-                ActAsync(action, id, context, steering, token))
+            api.MapPost($"/runs/{{id}}/{action.Name}", (string id, HttpContext context, RunSteering steering) =>
+                ActAsync(action, id, context, steering))
                 .Audited(action.Audited, action.Role)
-                .WithSummary($"{action.Summary} It is stored when the answer comes, and takes effect as soon as the queue gets to it.")
+                .WithSummary($"{SummaryOf(action)} It is stored when the answer comes, and takes effect as soon as the queue gets to it.")
                 .Produces<RunLinks>(StatusCodes.Status202Accepted).Refuses(404, 409);
         api.MapGet("/runs/{id}/events", AnswerAsync)
             .Prints(EventStream.ContentType, "The journal of a run and of its child runs as server-sent events: each line once, in order. "
@@ -49,14 +49,30 @@ internal static class RunEndpoints
         return detail with { Run = await names.CompleteAsync(run, cancellationToken) };
     }
 
-    private static async Task<IResult> ActAsync(RunAction action, string id, HttpContext context, RunSteering steering,
-        CancellationToken cancellationToken)
+    private static async Task<IResult> ActAsync(RunAction action, string id, HttpContext context, RunSteering steering)
     {
         context.Concerns(null, id);
-        var run = await steering.ActAsync(action, id, context.User, cancellationToken);
+        var inputs = action.Name.StartsWith("retry", StringComparison.Ordinal) ? await ReadInputsAsync(action, context.Request) : null;
+        var run = inputs is null
+            ? await steering.ActAsync(context.Steerer(), action, id)
+            : await steering.CorrectAsync(context.Steerer(inputs), id, inputs);
         context.Concerns(run.Cluster, id);
         var links = RunLinks.Of(id, run.Cluster);
         return Results.Accepted(links.Run, links);
+    }
+
+    private static string SummaryOf(RunAction action) => action == RunAction.Retry
+        ? $$$"""{{{action.Summary}}} The body {"inputs": {"Node": "worker-2"}} corrects inputs of your own workflow first."""
+        : action.Summary;
+
+    /// <summary>Null if the request corrects no input.</summary>
+    private static async Task<Dictionary<string, string>?> ReadInputsAsync(RunAction action, HttpRequest request)
+    {
+        var inputs = (await Body.ReadAsync<RetryRequest>(request)).Inputs;
+        if (inputs is not { Count: > 0 })
+            return null;
+
+        return action == RunAction.Retry ? inputs : throw new RequestRefusedException("inputs", "Only a plain retry corrects inputs.");
     }
 
     private static async Task<IResult> AnswerAsync(string id, HttpContext context, RunEventStream stream)
@@ -74,6 +90,9 @@ internal static class RunEndpoints
             : Problems.Of(new RunNotFoundException(id))!;
     }
 }
+
+/// <summary>Inputs that are no text are written as JSON.</summary>
+internal sealed record RetryRequest(Dictionary<string, string>? Inputs);
 
 /// <summary>Pages are counted from 0.</summary>
 internal sealed record RunList(IReadOnlyList<RunLine> Runs, int Page, int PageSize, long TotalCount);

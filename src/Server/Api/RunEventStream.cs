@@ -1,15 +1,16 @@
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Runs.Reservations;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Execution;
 using Masterplan.Runtime.Json;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 internal sealed class RunEventStream(IRunHistory history, IWorkflowInstances instances, IWorkflowRuntime runtime, IRunEvents events,
-    FollowedRuns followed, TimeProvider clock)
+    FollowedRuns followed, UsersRuns usersRuns, TimeProvider clock)
 {
     /// <summary>A client that sends this id has read everything.</summary>
     public const string EndId = "end";
@@ -130,9 +131,12 @@ internal sealed class RunEventStream(IRunHistory history, IWorkflowInstances ins
 
     private async Task<string> NodeAsync(Reader reader, string instance, CancellationToken cancellationToken)
     {
-        if (!reader.Nodes.TryGetValue(instance, out var node))
-            reader.Nodes[instance] = node = RunDetail.NodeOf(await instances.GetAsync(instance, cancellationToken));
-        return node;
+        if (reader.Nodes.TryGetValue(instance, out var node))
+            return node;
+
+        var run = await instances.GetAsync(instance, cancellationToken);
+        node = RunDetail.NodeOf(run);
+        return reader.Nodes[instance] = node == run.DefinitionId ? await usersRuns.WorkflowNameAsync(run, cancellationToken) : node;
     }
 
     private sealed class Reader(EventStream stream, string run)

@@ -1,12 +1,12 @@
 using System.ComponentModel;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Elsa.Requests;
+using Masterplan.Operations.Runs;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Runs;
+using Masterplan.Server.Elsa.Requests;
 using Microsoft.AspNetCore.Mvc;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 internal sealed record RunListQuery
 {

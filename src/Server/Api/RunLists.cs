@@ -1,12 +1,12 @@
-using Masterplan.Host.Clusters.Runs;
+using Masterplan.Operations.Runs;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 /// <summary>Answers a query for runs, for the API and the console.</summary>
 internal sealed class RunLists(
-    IWorkflowInstances instances, WorkflowNames names, RunStarters starters, RunClouds clouds, TimeProvider clock)
+    IWorkflowInstances instances, WorkflowNames names, RunOrigins starters, RunClouds clouds, TimeProvider clock)
 {
     public async Task<Page<RunLine>> ReadAsync(RunListQuery query, CancellationToken cancellationToken)
     {
@@ -28,7 +28,7 @@ internal sealed class RunLists(
     {
         var all = await instances.ListAsync(RunLine.Listed(filter) with { Skip = 0, Take = int.MaxValue }, cancellationToken);
         var origins = await starters.FindAsync(all.Items, cancellationToken);
-        var matching = all.Items.Select(run => run.Id).Where(id => RunStarters.Matches(origins[id].Who, who)).ToList();
+        var matching = all.Items.Select(run => run.Id).Where(id => RunOrigins.Matches(origins[id].Who, who)).ToList();
         var ids = matching.Skip(filter.Skip).Take(filter.Take).ToList();
         if (ids.Count == 0)
             return new([], matching.Count);

@@ -1,8 +1,8 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Setup;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 /// <summary>Who started a run, and why. Each is null if it is not known.</summary>
 internal sealed record RunOrigin(string? Who, string? Why)

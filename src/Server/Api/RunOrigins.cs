@@ -1,21 +1,18 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.LoadBalancers;
-using Masterplan.Host.Clusters.Runs;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Schedules;
 using Masterplan.Runtime.Activities.Scheduling;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Json;
 using Masterplan.Runtime.Runs;
 using Microsoft.EntityFrameworkCore;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 /// <summary>Finds out who started a run, and why: a user or key from the audit log, else the run's trigger.</summary>
-internal sealed class RunStarters(IDbContextFactory<ClusterDatabase> databases, IWorkflowInstances instances, TimeProvider clock)
+internal sealed class RunOrigins(IDbContextFactory<ClusterDatabase> databases, IWorkflowInstances instances, TimeProvider clock)
 {
-    /// <summary>The audit log names a spec's trigger with this word and its id.</summary>
-    public const string Trigger = "trigger";
-
     private const string Schedule = "a schedule";
     private const int MostKept = 20_000;
 
@@ -34,7 +31,7 @@ internal sealed class RunStarters(IDbContextFactory<ClusterDatabase> databases, 
         if (who is null)
             return false;
 
-        var names = who.StartsWith($"{Trigger} ", StringComparison.Ordinal) ? $"{who} {Schedule}" : who;
+        var names = who.StartsWith($"{TriggerStarter.Prefix} ", StringComparison.Ordinal) ? $"{who} {Schedule}" : who;
         return AsWords(names).Contains(AsWords(wanted), StringComparison.OrdinalIgnoreCase);
 
         static string AsWords(string text) =>
@@ -95,7 +92,7 @@ internal sealed class RunStarters(IDbContextFactory<ClusterDatabase> databases, 
             return new($"run {parent}", null);
         if (root is null)
             return new(null, null);
-        if (root.DefinitionId == ServiceWatch.DefinitionId)
+        if (root.DefinitionId == WorkflowIds.LoadBalancers)
             return new("Masterplan", "A Service of type LoadBalancer changed");
 
         var origin = audited ?? new(await TriggerAsync(root, cancellationToken), null);

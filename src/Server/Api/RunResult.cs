@@ -1,11 +1,11 @@
 using System.ComponentModel;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Runs;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Runs;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 /// <summary>A run as its caller sees it.</summary>
 internal sealed record RunResult(string Run, string Definition, string Status)

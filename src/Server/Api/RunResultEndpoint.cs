@@ -1,6 +1,7 @@
-using Masterplan.Host.Access;
+using Masterplan.Operations.Access;
+using Masterplan.Server.SignIn;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 /// <summary>The only route of the API that a key for one workflow may call.</summary>
 internal static class RunResultEndpoint

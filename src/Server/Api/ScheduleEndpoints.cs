@@ -1,10 +1,12 @@
 using System.ComponentModel;
 using Masterplan.Activities.Scopes;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Clusters.Schedules;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Schedules;
+using Masterplan.Server.Elsa.Requests;
+using Masterplan.Server.SignIn;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 internal static class ScheduleEndpoints
 {
@@ -41,7 +43,7 @@ internal static class ScheduleEndpoints
         ScheduleBoard board)
     {
         var accepted = string.IsNullOrEmpty(acceptedLosses) ? null : LossConsent.Parse(acceptedLosses);
-        var run = await board.RunNowAsync(id, accepted, context.RequestAborted);
+        var run = await board.RunNowAsync(context.Steerer(), id, accepted, context.RequestAborted);
         context.Concerns(null, run);
         var links = RunLinks.Of(run);
         return Results.Accepted(links.Run, new StartedRun(run, links));

@@ -1,12 +1,11 @@
 using System.ComponentModel;
-using Masterplan.Activities.Scopes;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Plans;
-using Masterplan.Host.Clusters.Schedules;
-using Masterplan.Host.Elsa.Definitions;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Plans;
+using Masterplan.Operations.Schedules;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Definitions;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 /// <summary>Finds out what a schedule would do if a person started it now.</summary>
 internal sealed class SchedulePlans(
@@ -65,7 +64,7 @@ internal sealed record SchedulePlan(
     public const string Nothing = "The run would change no cluster.";
 
     [Description("Pass it to the start, so that the run asks for an approval before any loss that these plans do not list.")]
-    public string AcceptedLosses => $"{LossConsent.Of(Plans.SelectMany(plan => plan.Losses))}";
+    public string AcceptedLosses => $"{RunPreview.ConsentTo(Plans)}";
 
     [JsonIgnore]
     public bool HasLosses => Plans.Any(plan => plan.Losses.Count > 0);

@@ -1,10 +1,10 @@
 using System.ComponentModel;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Access;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Setup;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 /// <summary>The secrets that a cluster's manifests and charts refer to. No route returns a value.</summary>
 internal static class SecretEndpoints

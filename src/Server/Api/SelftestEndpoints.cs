@@ -1,9 +1,13 @@
 using Masterplan.Activities.Selftest;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Selftest;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Clusters.Selftest;
+using Masterplan.Operations.Setup;
+using Masterplan.Operations.Steering;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Server.Elsa.Requests;
+using Masterplan.Server.SignIn;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 internal static class SelftestEndpoints
 {
@@ -22,10 +26,19 @@ internal static class SelftestEndpoints
     private static Task<SelftestOffer> PlanAsync(SelftestRequest request, SelftestRuns runs, CancellationToken token) =>
         runs.OfferAsync(request, token);
 
-    private static async Task<SelftestReport> StartAsync(SelftestRequest request, SelftestRuns runs, HttpContext context)
+    private static async Task<SelftestReport> StartAsync(
+        SelftestRequest request, SelftestRuns runs, SelftestBook book, RunStarting starting, HttpContext context)
     {
-        var test = await runs.StartAsync(request, context.RequestAborted);
-        context.Concerns(test.Cluster, test.Run);
+        var started = await starting.OnceAsync(context.Steerer(request), async () =>
+        {
+            var begun = await runs.StartAsync(request, CancellationToken.None);
+            return new([begun.Run!], begun.Cluster);
+        });
+        context.Concerns(started.Cluster, started.Run);
+
+        var test = await book.FindAsync(context.RequestAborted);
+        if (test is null || test.Run != started.Run)
+            throw new RunStateException(started.Run, $"This request has started run '{started.Run}', and a newer self-test has followed.");
         return SelftestReports.Read(context.RequestServices, test);
     }
 

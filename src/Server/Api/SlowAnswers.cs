@@ -1,7 +1,7 @@
-using Masterplan.Host.Access;
+using Masterplan.Operations.Access;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 /// <summary>
 /// A proxy gives up a request whose answer does not begin in time, nginx after 60 s. Before that, this ends the proxy's request with an
@@ -30,7 +30,10 @@ internal sealed class SlowAnswers(RequestDelegate next, TimeProvider clock, Prox
         return context.Request.Query[Ticket] is [{ } ticket] ? ContinueAsync(context, ticket) : BeginAsync(context);
     }
 
-    /// <summary>nginx does not name itself. Unlike HAProxy, Traefik and Caddy, it does not keep its connections by default.</summary>
+    /// <summary>
+    /// nginx does not name itself. Unlike HAProxy, Traefik and Caddy, it closes its connections: before 1.29.7 by default,
+    /// and since then with the header Connection that docs/server.md demands.
+    /// </summary>
     public static bool IsOfNginx(HttpRequest request) => request.Headers.Upgrade.Count == 0
         && (HttpProtocol.IsHttp10(request.Protocol) || request.Headers.Connection.ToString().ToLowerInvariant() is "close" or "upgrade");
 

@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using Masterplan.Activities.Records;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 internal static class SpecEndpoints
 {

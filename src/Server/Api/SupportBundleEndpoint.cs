@@ -1,6 +1,6 @@
-using Masterplan.Host.Clusters.Support;
+using Masterplan.Operations.Monitoring.Support;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 internal static class SupportBundleEndpoint
 {

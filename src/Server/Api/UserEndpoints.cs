@@ -1,16 +1,16 @@
 using System.ComponentModel;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Certificates;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Clusters.Certificates;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 internal static class UserEndpoints
 {
-    public const string Add = "Add a user";
+    public const string Add = HeldCredentials.AddUser;
     public const string Remove = "Remove a user";
     public const string Limit = "Limit a user";
-    public const string SetPassword = "Set a password";
+    public const string SetPassword = HeldCredentials.SetPassword;
 
     public static void MapUsers(this IEndpointRouteBuilder admins)
     {
@@ -18,7 +18,7 @@ internal static class UserEndpoints
             .Answers<IReadOnlyList<UserLine>>("All users with their roles.");
         admins.MapPost("/users/{name}", AddAsync).Audited(Add).Does("Adds a user.", 400);
         admins.MapGet("/users/{name}/credentials", (string name, HttpContext context) => CredentialsAsync(name, context))
-            .Answers<Credentials>("The API keys and the valid kubeconfigs of a person, who may have been removed.");
+            .Answers<Credentials>("The API keys, valid kubeconfigs and known secrets of a person, who may have been removed.");
         admins.MapPost("/users/{name}/password", async (string name, PasswordRequest request, Accounts accounts) =>
             DoneOrUnknown(await accounts.SetPasswordAsync(name, request.Password), "user", name))
             .Audited(SetPassword).Does("Sets a user's password. Their sessions end.", 400, 404);
@@ -80,10 +80,12 @@ internal static class UserEndpoints
         return DoneOrUnknown(await accounts.RemoveUserAsync(name) || revokesKeys, "user", name);
     }
 
-    public static async Task<Credentials> CredentialsAsync(string name, HttpContext context)
+    /// <summary>The holder is a person, or an API key by its name in the audit log.</summary>
+    public static async Task<Credentials> CredentialsAsync(string holder, HttpContext context)
     {
-        var kubeconfigs = ActivatorUtilities.CreateInstance<IssuedKubeconfigs>(context.RequestServices);
-        return new(await KeyEndpoints.OfPersonAsync(name, context.RequestServices), await kubeconfigs.ValidOfAsync(name));
+        var held = ActivatorUtilities.CreateInstance<HeldCredentials>(context.RequestServices);
+        var keys = await KeyEndpoints.OfPersonAsync(holder, context.RequestServices);
+        return new(keys, await held.KubeconfigsAsync(holder)) { Secrets = await held.SecretsAsync(holder) };
     }
 
     public static IResult DoneOrUnknown(bool isDone, string kind, string name) => isDone ? Results.NoContent()
@@ -118,8 +120,15 @@ internal sealed record UserLine(string Name, AccessRole Role, IReadOnlyList<stri
     public string? Workflow { get; init; }
 }
 
-/// <summary>What still works after a person has been removed.</summary>
-internal sealed record Credentials(IReadOnlyList<KeyLine> Keys, IReadOnlyList<KubeconfigLine> Kubeconfigs);
+/// <summary>What still works after a person or an API key has been removed.</summary>
+internal sealed record Credentials(IReadOnlyList<KeyLine> Keys, IReadOnlyList<KubeconfigLine> Kubeconfigs)
+{
+    [Description("The credentials that never expire.")]
+    public IReadOnlyList<KnownSecretLine> Secrets { get; init; } = [];
+
+    public IEnumerable<string> Warnings() =>
+        Kubeconfigs.Select(kubeconfig => kubeconfig.Warning()).Concat(Secrets.Select(secret => secret.Warning()));
+}
 
 internal sealed record UserRequest(
     AccessRole Role,

@@ -1,9 +1,9 @@
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Elsa.Requests;
-using Masterplan.Host.Elsa.Runs;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Runs;
+using Masterplan.Server.Elsa.Requests;
+using Masterplan.Server.Elsa.Runs;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 /// <summary>
 /// Gives <c>Prefer: wait</c> to every route that reads a run, or that names a run for the audit log after it has started or steered it.

@@ -1,8 +1,8 @@
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Runs;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Runs;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 /// <summary>Limits the requests that wait for runs, and ends their waits.</summary>
 internal sealed class WaitingCallers(IRunResults results, Accounts accounts, IHostApplicationLifetime lifetime, TimeProvider clock)
@@ -39,7 +39,7 @@ internal sealed class WaitingCallers(IRunResults results, Accounts accounts, IHo
     public async Task<IResult?> WaitAsync(HttpContext context, CallerWait wait)
     {
         await AuditTrail.ConcludeAsync();
-        LargeBodies.EndTurn(context);
+        LargeBodies.ReleaseRoom(context);
 
         var longest = TimeSpan.FromTicks(Math.Clamp(wait.Longest.Ticks, 0, PreferredWait.Longest.Ticks));
         using var limit = new CancellationTokenSource(longest, clock);

@@ -1,9 +1,9 @@
-using Masterplan.Host.Access;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Json;
+using Masterplan.Server.SignIn;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 /// <summary>A request to a user's workflow, with the conventions of well-known senders.</summary>
 internal sealed class WebhookCall(HttpRequestData request, IHeaderDictionary headers)
@@ -21,6 +21,11 @@ internal sealed class WebhookCall(HttpRequestData request, IHeaderDictionary hea
     /// <summary>Such a sender decides which fields its body has.</summary>
     public bool IsOfKnownSender =>
         IsAlert || IdHeaders.Concat([GitHubEvent, ApiKeyHandler.TokenHeader]).Any(headers.ContainsKey);
+
+    /// <summary>A signature covers the whole body, and the repetitions of an alert may differ. A delivery's ID could be reused.</summary>
+    public bool IdentifiesItself => IsSigned || !IdHeaders.Any(headers.ContainsKey);
+
+    public bool IsSigned => headers.ContainsKey(ApiKeyHandler.SignatureHeader);
 
     private bool IsAlert =>
         Text("groupKey") is not null && Find(Body, "alerts").ValueKind == JsonValueKind.Array;

@@ -1,9 +1,9 @@
-using Masterplan.Host.Access;
-using Masterplan.Host.Elsa.Definitions;
-using Masterplan.Host.Elsa.Definitions.Files;
-using Masterplan.Host.Elsa.Requests;
+using Masterplan.Operations.Access;
+using Masterplan.Server.Elsa.Definitions;
+using Masterplan.Server.Elsa.Definitions.Files;
+using Masterplan.Server.Elsa.Requests;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 internal static class WorkflowFileEndpoints
 {

@@ -1,12 +1,13 @@
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Elsa.Definitions;
-using Masterplan.Host.Elsa.Definitions.Shipped;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Runs.Reservations;
+using Masterplan.Operations.Workflows;
+using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
+using Masterplan.Server.Elsa.Definitions.Shipped;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 /// <summary>The names of workflows, and the clusters of users' own ones. The store has only ids.</summary>
 internal sealed class WorkflowNames(
@@ -21,9 +22,15 @@ internal sealed class WorkflowNames(
         if (shipped.Has(run.Definition))
             return run;
         var workflow = (await AllAsync(cancellationToken)).GetValueOrDefault(run.Definition);
-        var cluster = await ClusterOfAsync(run, cancellationToken);
+        var instance = await instances.FindAsync(run.Id, cancellationToken);
+        if (instance is not null)
+            run = run with
+            {
+                Cluster = await ClusterOfAsync(run, instance, cancellationToken),
+                Clusters = RunLine.SeveralClustersOf(instance),
+            };
         var isQueued = !run.IsOver && await queues.DescribeWaitAsync(run.Id, cancellationToken) is not null;
-        return run with { Workflow = workflow?.Name, Cluster = cluster, IsQueued = isQueued };
+        return run with { Workflow = workflow?.Name, IsQueued = isQueued };
     }
 
     /// <summary>A filter for a cluster then also finds its scheduled runs, and users' runs on it.</summary>
@@ -61,11 +68,8 @@ internal sealed class WorkflowNames(
         return new(name, clusters is [var only] ? only : null, ClusterSteps.VisitsAll(definition.Document["root"]));
     }
 
-    private async Task<string?> ClusterOfAsync(RunLine run, CancellationToken cancellationToken)
+    private async Task<string?> ClusterOfAsync(RunLine run, WorkflowInstance instance, CancellationToken cancellationToken)
     {
-        if (await instances.FindAsync(run.Id, cancellationToken) is not { } instance)
-            return run.Cluster;
-
         var recorded = RunLine.ClusterOf(instance with { CorrelationId = run.Cluster });
         return recorded
             ?? RunDetail.Input(instance, RunInput.ClusterName)

@@ -1,19 +1,27 @@
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Elsa.Requests;
-using Masterplan.Host.Elsa.Runs;
-using Masterplan.Host.Setup;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Setup;
+using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Execution.Triggers;
 using Masterplan.Runtime.Json;
 using Masterplan.Runtime.Runs;
+using Masterplan.Server.Elsa.Requests;
 
-namespace Masterplan.Host.Api;
+namespace Masterplan.Server.Api;
 
 internal sealed class WorkflowRequests(
-    HttpRoutes routes, WaitingRuns waiting, RunAnswers answers, ClusterRequests clusters, WaitFilter waits)
+    HttpRoutes routes,
+    WaitingRuns waiting,
+    RunAnswers answers,
+    ClusterRequests clusters,
+    WaitFilter waits,
+    RunStarting starting,
+    Receipts receipts)
 {
     public const string Base = "/workflows";
 
@@ -42,10 +50,12 @@ internal sealed class WorkflowRequests(
         context.Request.Path.StartsWithSegments(Base, out var path);
         var (instanceId, correlationId) = (Named(context.Request, "X-Workflow-Instance-ID", "workflowInstanceId"),
             Named(context.Request, "X-Correlation-ID", "correlationId"));
-        if ((instanceId ?? correlationId) is not null && await waiting.AnswerAsync(context, path, instanceId, correlationId) is { } resumed)
+        var match = await routes.FindAsync(path, context.Request.Method, context.RequestAborted);
+        var mayContinue = match is null || ((instanceId ?? correlationId) is not null && !HasStarted(match.Value.Start, context.Request));
+        if (mayContinue && await waiting.AnswerAsync(context, path, instanceId, correlationId) is { } resumed)
             return resumed;
-        if (await routes.FindAsync(path, context.Request.Method, context.RequestAborted) is not { } found)
-            return await waiting.AnswerAsync(context, path, instanceId, correlationId) ?? Missing(path, context);
+        if (match is not { } found)
+            return Missing(path, context);
         if (Refusal(context.User, found.Route.Role, found.Start.DefinitionId) is { } refusal)
             return refusal;
         var request = await RequestReader.ReadAsync(context.Request, found.Values, IdentityGenerator.GenerateId());
@@ -55,13 +65,18 @@ internal sealed class WorkflowRequests(
             request = request with { Content = JsonNode.Parse(large.Utf8.Span) };
 
         var start = Start(found.Start, request, context.Request);
+        var key = context.Request.IdempotencyKey() is { } sent ? EndpointKeys.OfStart(workflow.Id, sent, request) : null;
+        var sender = context.Sender(key) with { Endpoint = found.Start.Endpoint };
         if ((PreferredWait.Of(context.Request) ?? found.Start.Endpoint.RequestTimeout) is not { } longest)
-            return await clusters.AnswerAsync(workflow, start, request, context);
+            return await clusters.AnswerAsync(sender, workflow, start, request, context);
 
         return (IResult)(await waits.AfterAsync(context, longest, StartAsync))!;
 
-        async ValueTask<object?> StartAsync() => await clusters.AnswerAsync(workflow, start, request, context);
+        async ValueTask<object?> StartAsync() => await clusters.AnswerAsync(sender, workflow, start, request, context);
     }
+
+    /// <summary>The repetition of a start must not continue its own run, which may now wait at the same address.</summary>
+    private bool HasStarted(HttpStart trigger, HttpRequest request) => receipts.IsUsed(request.KeyName(trigger.DefinitionId));
 
     private async Task<IResult> StartOwnAsync(HttpStart trigger, WebhookCall call, HttpContext context)
     {
@@ -71,22 +86,47 @@ internal sealed class WorkflowRequests(
             return ElsaJson.Json(new { Ignored = reason });
         }
 
+        var sender = context.Sender(KeyOf(trigger, call, context.Request)) with { Endpoint = trigger.Endpoint };
+        return await answers.StartAsync(context, call, trigger, StartAsync);
+
+        async Task<Receipt> StartAsync()
+        {
+            try
+            {
+                return await starting.StartAsync(sender, () => PrepareOwnAsync(trigger, call, context), context.RequestAborted);
+            }
+            catch (MasterplanException refusal) when (refusal is SecretException or OldRecordsException)
+            {
+                // Senders repeat a delivery after a 5xx, or disable the webhook.
+                throw new ConfigurationException($"The workflow '{trigger.DefinitionId}'", RunInput.ClusterName, refusal.Message);
+            }
+        }
+    }
+
+    /// <summary>A signature does not cover Idempotency-Key, so the header must not make a replay look new.</summary>
+    private static RequestKey? KeyOf(HttpStart trigger, WebhookCall call, HttpRequest request)
+    {
+        if (!call.IsSigned && request.IdempotencyKey() is { } key)
+            return EndpointKeys.OfStart(trigger.DefinitionId, key, call.Request);
+        if (call.Identity(trigger.Endpoint) is not { } delivery)
+            return null;
+
+        return call.IdentifiesItself
+            ? EndpointKeys.OfDelivery(trigger.DefinitionId, delivery)
+            : EndpointKeys.OfStart(trigger.DefinitionId, delivery, call.Request);
+    }
+
+    private static async Task<RunRequest> PrepareOwnAsync(HttpStart trigger, WebhookCall call, HttpContext context)
+    {
         AuditTrail.Describe($"Start '{trigger.DefinitionId}' version {trigger.Version}");
         var inputs = await InputsAsync(trigger, call, context);
         var cluster = References.Text(inputs[RunInput.ClusterName]);
         context.Concerns(cluster);
 
         var start = Start(trigger, call.Request, context.Request);
-        start = start with { CorrelationId = start.CorrelationId ?? cluster };
         foreach (var (name, value) in inputs)
-            start.Input.TryAdd(name, value);
-
-        // A signature does not cover Idempotency-Key, so the header must not make a replay look new.
-        var isSigned = context.Request.Headers.ContainsKey(ApiKeyHandler.SignatureHeader);
-        if ((isSigned || start.IdempotencyKey is null) && call.Identity(trigger.Endpoint) is { } delivery)
-            start = start with { IdempotencyKey = $"{trigger.DefinitionId} {delivery}" };
-
-        return await answers.StartAsync(context, call, start, trigger.Endpoint.RequestTimeout, cluster);
+            start.Input.TryAdd(name, name == RunInput.ClusterName ? cluster : value);
+        return new(start with { CorrelationId = start.CorrelationId ?? cluster });
     }
 
     private static async Task<JsonObject> InputsAsync(
@@ -107,38 +147,10 @@ internal sealed class WorkflowRequests(
         DefinitionVersionId = start.VersionId,
         TriggerActivityId = start.ActivityId,
         CorrelationId = Named(request, "X-Correlation-ID", "correlationId"),
-        IdempotencyKey = request.Headers["Idempotency-Key"].ToString() is { Length: > 0 } key ? $"{start.DefinitionId} {key}" : null,
         Input = data.ToInput(),
     };
 
     private static string? Named(HttpRequest request, string header, string parameter) =>
         request.Headers[header].FirstOrDefault() is { Length: > 0 } value ? value
             : request.Query[parameter].FirstOrDefault() is { Length: > 0 } asked ? asked : null;
-}
-
-internal sealed class WaitingRuns(IHttpWaits waits, IWorkflowInstances instances, RunAnswers answers, RunAccess access)
-{
-    public async Task<IResult?> AnswerAsync(HttpContext context, PathString path, string? instanceId, string? correlationId)
-    {
-        var found = (await waits.WaitsAsync(instanceId, correlationId, context.RequestAborted))
-            .Select(wait => (Wait: wait, Route: new HttpRoute(wait.Endpoint)))
-            .Select(item => (item.Wait, item.Route, Values: item.Route.Match(path, context.Request.Method)))
-            .Where(item => item.Values is not null)
-            .OrderBy(item => item.Route.FreeParts)
-            .ToList();
-        if (found.Count == 0)
-            return null;
-        var (wait, route, values) = found[0];
-        var run = await instances.FindAsync(wait.InstanceId, context.RequestAborted);
-        if (WorkflowRequests.Refusal(context.User, route.Role, run?.DefinitionId) is { } refusal)
-            return refusal;
-        if (route.Role >= AccessRole.Operator)
-            await access.RequireAsync(wait.InstanceId, context.RequestAborted);
-        if (found.TakeWhile(item => item.Route.FreeParts == route.FreeParts).Sum(item => item.Wait.Runs) > 1)
-            throw new RequestRefusedException(RequestRefusedException.General,
-                "More than one run waits for this request. Name the one that is meant: X-Workflow-Instance-ID, or X-Correlation-ID.");
-        var data = await RequestReader.ReadAsync(context.Request, values!, IdentityGenerator.GenerateId());
-        var call = await WebhookCall.OfAsync(data, context);
-        return await answers.ResumeAsync(context, call, wait.InstanceId, wait.BookmarkId, route.Timeout);
-    }
 }

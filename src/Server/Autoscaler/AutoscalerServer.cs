@@ -3,11 +3,12 @@ using System.Security.Cryptography.X509Certificates;
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Pki;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Clusters.Autoscaling;
+using Masterplan.Operations.Setup;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 
-namespace Masterplan.Host.Clusters.Autoscaling;
+namespace Masterplan.Server.Autoscaler;
 
 /// <summary>Serves the clusters' autoscalers on a port of its own, where nothing else answers.</summary>
 internal sealed class AutoscalerServer(HostSetup setup, AutoscaledPools pools, AutoscalerTrust trust, ILoggerFactory logs) : IHostedService

@@ -5,12 +5,13 @@ using Masterplan.Activities.Pki;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 using Masterplan.Exoscale.Instances;
-using Masterplan.Host.Clusters.Autoscaling.Protocol;
+using Masterplan.Operations.Clusters.Autoscaling;
+using Masterplan.Operations.Clusters.Autoscaling.Protocol;
 using Masterplan.Runtime.Authoring;
-using Instance = Masterplan.Host.Clusters.Autoscaling.Protocol.Instance;
-using State = Masterplan.Host.Clusters.Autoscaling.Protocol.InstanceStatus.Types.InstanceState;
+using Instance = Masterplan.Operations.Clusters.Autoscaling.Protocol.Instance;
+using State = Masterplan.Operations.Clusters.Autoscaling.Protocol.InstanceStatus.Types.InstanceState;
 
-namespace Masterplan.Host.Clusters.Autoscaling;
+namespace Masterplan.Server.Autoscaler;
 
 /// <summary>Answers cluster-autoscaler, which repeats a refused request later.</summary>
 internal sealed class CloudProviderService(AutoscaledPools pools) : CloudProvider.CloudProviderBase

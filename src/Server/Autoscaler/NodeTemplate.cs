@@ -1,9 +1,10 @@
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Specs;
 using Masterplan.Exoscale.InstanceTypes;
-using Masterplan.Host.Clusters.Autoscaling.Protocol;
+using Masterplan.Operations.Clusters.Autoscaling;
+using Masterplan.Operations.Clusters.Autoscaling.Protocol;
 
-namespace Masterplan.Host.Clusters.Autoscaling;
+namespace Masterplan.Server.Autoscaler;
 
 /// <summary>Describes the next node of a pool, so that a pool can grow from zero.</summary>
 internal static class NodeTemplate

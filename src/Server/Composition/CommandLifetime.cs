@@ -1,4 +1,4 @@
-namespace Masterplan.Host.Composition;
+namespace Masterplan.Server.Composition;
 
 /// <summary>Leaves signals to the command. ASP.NET's own lifetime ends all streams of events at Ctrl-C.</summary>
 internal sealed class CommandLifetime : IHostLifetime

@@ -1,9 +1,9 @@
-using Masterplan.Host.Pages;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Store.Engines.Postgres;
+using Masterplan.Server.Pages;
 
-namespace Masterplan.Host.Composition;
+namespace Masterplan.Server.Composition;
 
 /// <summary>
 /// Waits for PostgreSQL at the start of a server. Meanwhile, it answers probes and callers at the server's addresses with the cause.

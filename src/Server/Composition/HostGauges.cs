@@ -1,10 +1,10 @@
 using System.Diagnostics.Metrics;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Status;
+using Masterplan.Operations.Monitoring.Status;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Composition;
+namespace Masterplan.Server.Composition;
 
 internal sealed class HostGauges(
     IWorkflowInstances instances, ClusterRegistry registry, ClusterWatch clusters, IMeterFactory meters, TimeProvider clock)

@@ -12,38 +12,41 @@ using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Selftest;
 using Masterplan.Activities.Steps;
 using Masterplan.Exoscale.Http;
-using Masterplan.Host.Access;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Apply;
-using Masterplan.Host.Clusters.Approvals;
-using Masterplan.Host.Clusters.Backups;
-using Masterplan.Host.Clusters.Certificates;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Health;
-using Masterplan.Host.Clusters.Leaving;
-using Masterplan.Host.Clusters.Messaging;
-using Masterplan.Host.Clusters.Notifications;
-using Masterplan.Host.Clusters.Plans;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Clusters.Schedules;
-using Masterplan.Host.Clusters.Selftest;
-using Masterplan.Host.Clusters.Status;
-using Masterplan.Host.Clusters.Steering;
-using Masterplan.Host.Clusters.Support;
-using Masterplan.Host.Clusters.Triggers;
-using Masterplan.Host.Clusters.Upgrades;
-using Masterplan.Host.Clusters.Webhooks;
-using Masterplan.Host.Elsa.Definitions;
-using Masterplan.Host.Elsa.Definitions.Shipped;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Approvals;
+using Masterplan.Operations.Clusters.Apply;
+using Masterplan.Operations.Clusters.Backups;
+using Masterplan.Operations.Clusters.Certificates;
+using Masterplan.Operations.Clusters.Health;
+using Masterplan.Operations.Clusters.Leaving;
+using Masterplan.Operations.Clusters.Runbooks;
+using Masterplan.Operations.Clusters.Selftest;
+using Masterplan.Operations.Clusters.Upgrades;
+using Masterplan.Operations.Hooks;
+using Masterplan.Operations.Messaging;
+using Masterplan.Operations.Monitoring.Notifications;
+using Masterplan.Operations.Monitoring.Status;
+using Masterplan.Operations.Monitoring.Support;
+using Masterplan.Operations.Plans;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Runs.Incidents;
+using Masterplan.Operations.Runs.Reservations;
+using Masterplan.Operations.Runs.Webhooks;
+using Masterplan.Operations.Schedules;
+using Masterplan.Operations.Setup;
+using Masterplan.Operations.Steering;
+using Masterplan.Operations.Triggers;
+using Masterplan.Operations.Workflows;
 using Masterplan.Rehearsal.Nodes.Client;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Execution;
 using Masterplan.Runtime.Execution.Hosts;
 using Masterplan.Runtime.Hosting;
+using Masterplan.Server.Api;
+using Masterplan.Server.Elsa.Definitions.Shipped;
 
-namespace Masterplan.Host.Composition;
+namespace Masterplan.Server.Composition;
 
 internal static class HostServices
 {
@@ -63,10 +66,10 @@ internal static class HostServices
         .AddBucketKey()
         .AddSingleton(new SimulatedStorage(Path.Combine(setup.Folder.Root, "rehearsal", "buckets")))
         .AddMessages(setup.Store)
-        .AddSingleton<IStepSecrets, Clusters.Runbooks.StepSecrets>()
-        .AddSingleton<ICannedResponses, Clusters.Runbooks.CannedResults>()
-        .AddSingleton<Activities.Runbooks.ICannedPrograms, Clusters.Runbooks.CannedResults>()
-        .AddSingleton<Activities.Runbooks.ICannedObjects, Clusters.Runbooks.CannedResults>()
+        .AddSingleton<IStepSecrets, StepSecrets>()
+        .AddSingleton<ICannedResponses, CannedResults>()
+        .AddSingleton<Activities.Runbooks.ICannedPrograms, CannedResults>()
+        .AddSingleton<Activities.Runbooks.ICannedObjects, CannedResults>()
         .AddRunEndings()
         .AddSelftest()
         .AddSingleton<HealthRequests>()
@@ -79,7 +82,7 @@ internal static class HostServices
         .AddSingleton<WebhookRuns>()
         .AddSingleton(_ => Release.OfProgram())
         .AddSingleton<ShippedWorkflows>()
-        .AddSingleton<IAbandonedBodyHandler, Clusters.Runbooks.ProgramCleanup>()
+        .AddSingleton<IAbandonedBodyHandler, ProgramCleanup>()
         .AddSingleton<IAbandonedBodyHandler, BodyEnds>()
         .AddSingleton<OwnCancels>()
         .AddSingleton<IActivitySkipHandler, GateCleanup>()
@@ -103,6 +106,8 @@ internal static class HostServices
             PublishingCheck = ClusterSource.Check,
             DocumentCheck = RunbookChecks.Of,
             SuspendsWith = RunbookChecks.Covers,
+            CauseOf = OriginOfValue,
+            ExpandsReferences = (step, input) => InputReferences.UseOf(step, input) == ReferenceUse.ByRuntime,
             FiresSchedules = firesSchedules,
             // Only a server fires schedules. A command reports the fault, and ends.
             WaitsWhileReadOnly = firesSchedules,
@@ -119,8 +124,15 @@ internal static class HostServices
         .AddSingleton<Persons>()
         .AddSingleton<Accounts>();
 
+    /// <summary>The values of a shipped workflow come from the spec, or have passed the checks of its start.</summary>
+    private static string? OriginOfValue(ActivityExecutionContext step, Exception fault)
+    {
+        var isShipped = step.GetService<Release>()?.Find(step.WorkflowExecutionContext.DefinitionId) is not null;
+        return isShipped ? null : ValueOrigin.Of(step, fault)?.ToString();
+    }
+
     private static IServiceCollection AddRunEndings(this IServiceCollection services) => services
-        .AddSingleton<IWorkflowCancellationHandler, Clusters.Runbooks.ProgramCleanup>()
+        .AddSingleton<IWorkflowCancellationHandler, ProgramCleanup>()
         .AddSingleton<IWorkflowCancellationHandler, RunEnds>()
         .AddSingleton<IWorkflowCancellationHandler, RunGoals>()
         .AddSingleton<IWorkflowCancellationHandler, GateCleanup>()
@@ -159,8 +171,7 @@ internal static class HostServices
         settings.RabbitMq is { } address ? services.AddBroker(address) : services;
 
     private static IServiceCollection AddRuns(this IServiceCollection services) => services
-        .AddSingleton<ClusterRuns>()
-        .AddSingleton<ClusterChecks>()
+        .AddSteering()
         .AddSingleton<UsersRuns>()
         .AddSingleton<ILossApprovals, LossApprovals>()
         .AddSingleton<IUsersRuns>(provider => provider.GetRequiredService<UsersRuns>())
@@ -181,23 +192,39 @@ internal static class HostServices
         .AddSingleton<BackupHistory>()
         .AddSingleton<RunClouds>()
         .AddSchedules()
-        .AddSingleton<RunStarters>()
+        .AddSingleton<RunOrigins>()
         .AddSingleton<RunLists>()
         .AddSingleton<ApprovalDesk>()
         .AddSingleton<SecondPerson>()
-        .AddSingleton<RunSteering>()
         .AddSingleton<ClusterKubeconfig>()
         .AddSingleton<WrittenKeys>()
         .AddSingleton<ClusterLocks>()
         .AddSingleton<RunEnds>()
-        .AddSingleton<IUnclaimedChanges, RunEnds>()
+        .AddSingleton<IUnreservedChanges, RunEnds>()
         .AddSingleton<BootstrapPreviews>()
         .AddSingleton<RunPreviews>()
+        .AddSingleton<IOperationPlans>(services => services.GetRequiredService<RunPreviews>())
+        .AddSingleton<StepTests>()
         .AddSingleton<WorkflowWalk>()
         .AddSingleton<IWorkflowWalk>(provider => provider.GetRequiredService<WorkflowWalk>())
         .AddSingleton<UnpublishedWorkflows>(provider => provider.GetRequiredService<ShippedWorkflows>().UnpublishedAsync)
         .AddSingleton<RunDetails>()
         .AddSingleton<RunSummaries>();
+
+    private static IServiceCollection AddSteering(this IServiceCollection services) => services
+        .AddSingleton<RunStarting>()
+        .AddSingleton<IOwedRuns>(provider => provider.GetRequiredService<RunStarting>())
+        .AddSingleton<RunSteering>()
+        .AddSingleton<IRunRights>(provider => provider.GetRequiredService<RunSteering>())
+        .AddSingleton<IRunRetries>(provider => provider.GetRequiredService<RunSteering>())
+        .AddSingleton<Receipts>()
+        .AddSingleton<RunAccess>()
+        .AddSingleton<WorkflowAccess>()
+        .AddSingleton<StartChecks>()
+        .AddSingleton<ClusterChecks>()
+        .AddSingleton<SteeringChecks>()
+        .AddSingleton<InputCorrections>()
+        .AddSingleton<SteeringLimits>();
 
     private static IServiceCollection AddSchedules(this IServiceCollection services) => services
         .AddSingleton<ScheduleBoard>()

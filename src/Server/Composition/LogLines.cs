@@ -1,8 +1,8 @@
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Logging.Console;
 
-namespace Masterplan.Host.Composition;
+namespace Masterplan.Server.Composition;
 
 /// <summary>The single lines of .NET's simple formatter, which itself would pass control characters on.</summary>
 internal sealed class LogLines() : ConsoleFormatter(FormatterName)

@@ -1,16 +1,17 @@
+using System.Reflection;
 using Masterplan.Activities.Composition;
 using Masterplan.Activities.KeyRings;
-using Masterplan.Host.Elsa.Definitions.Shipped;
-using Masterplan.Host.Formats;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Store.Engines.Postgres;
+using Masterplan.Server.Elsa.Definitions.Shipped;
+using Masterplan.Server.Formats;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging.Console;
 
-namespace Masterplan.Host.Composition;
+namespace Masterplan.Server.Composition;
 
 internal sealed class MasterplanHost(WebApplication app, Task definitions, DatabaseWait? wait) : IAsyncDisposable
 {
@@ -164,6 +165,9 @@ internal sealed class MasterplanHost(WebApplication app, Task definitions, Datab
             Listen(builder, setup.Urls, setup.Certificate);
         builder.AddTelemetry();
         builder.Services.AddMasterplan(setup).AddWeb(setup);
+        // Simulations and tests run many hosts on one heap.
+        if (VirtualProcess.Running is null && Assembly.GetEntryAssembly()?.GetName().Name == "masterplan")
+            builder.Services.AddHostedService<HeapTrimmer>();
         VirtualHost.Adapt(builder.Services, setup);
         replace?.Invoke(builder.Services);
         if (wait is not null)

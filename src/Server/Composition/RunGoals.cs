@@ -1,14 +1,14 @@
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Apply;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runs;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Apply;
+using Masterplan.Operations.Runs;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Execution;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Composition;
+namespace Masterplan.Server.Composition;
 
 /// <summary>Lets an operation judge its run, which succeeds only if it has reached its goal.</summary>
 internal sealed class RunGoals(IServiceProvider services, ApplyParts parts) : IWorkflowCancellationHandler

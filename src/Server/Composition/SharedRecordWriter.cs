@@ -3,7 +3,7 @@ using Masterplan.Activities.Records;
 using Masterplan.Runtime.Store;
 using Microsoft.EntityFrameworkCore;
 
-namespace Masterplan.Host.Composition;
+namespace Masterplan.Server.Composition;
 
 /// <summary>
 /// Commits statements together with the runtime's checkpoints. SQLite has one writer at a time, so with transactions

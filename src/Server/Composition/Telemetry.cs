@@ -1,16 +1,17 @@
 using System.Collections;
 using System.Diagnostics.Metrics;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Access;
-using Masterplan.Host.Pages;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Setup;
+using Masterplan.Server.Pages;
+using Masterplan.Server.SignIn;
 using Microsoft.Extensions.Configuration;
 using OpenTelemetry.Logs;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
 
-namespace Masterplan.Host.Composition;
+namespace Masterplan.Server.Composition;
 
 internal static class Telemetry
 {

@@ -1,11 +1,11 @@
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Notifications;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Monitoring.Notifications;
+using Masterplan.Operations.Setup;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Runtime.Authoring;
 using OpenTelemetry.Metrics;
 
-namespace Masterplan.Host.Composition;
+namespace Masterplan.Server.Composition;
 
 /// <summary>
 /// The settings of a host in a virtual process.

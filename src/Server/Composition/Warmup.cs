@@ -1,13 +1,13 @@
 using System.Security.Cryptography.X509Certificates;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Steering;
+using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
 using Microsoft.EntityFrameworkCore;
 
-namespace Masterplan.Host.Composition;
+namespace Masterplan.Server.Composition;
 
 /// <summary>Loads and compiles code on an idle core, shortly before a starting host needs it.</summary>
 internal static class Warmup

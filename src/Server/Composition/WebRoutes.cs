@@ -1,28 +1,31 @@
 using Masterplan.Activities.Backups;
 using Masterplan.Activities.KeyRings;
-using Masterplan.Host.Access;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Autoscaling;
-using Masterplan.Host.Clusters.LoadBalancers;
-using Masterplan.Host.Clusters.Notifications;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Clusters.Schedules;
-using Masterplan.Host.Clusters.Steering;
-using Masterplan.Host.Elsa;
-using Masterplan.Host.Elsa.Definitions;
-using Masterplan.Host.Elsa.Definitions.Files;
-using Masterplan.Host.Elsa.Hub;
-using Masterplan.Host.Elsa.Requests;
-using Masterplan.Host.Elsa.Runs;
-using Masterplan.Host.Pages;
-using Masterplan.Host.Pages.Manual;
-using Masterplan.Host.Setup;
-using Masterplan.Host.Takeovers;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Clusters.LoadBalancers;
+using Masterplan.Operations.Monitoring.Nodes;
+using Masterplan.Operations.Monitoring.Notifications;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Runs.Reservations;
+using Masterplan.Operations.Schedules;
+using Masterplan.Operations.Setup;
+using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Authoring;
+using Masterplan.Server.Api;
+using Masterplan.Server.Autoscaler;
+using Masterplan.Server.Elsa;
+using Masterplan.Server.Elsa.Definitions;
+using Masterplan.Server.Elsa.Definitions.Files;
+using Masterplan.Server.Elsa.Hub;
+using Masterplan.Server.Elsa.Requests;
+using Masterplan.Server.Elsa.Runs;
+using Masterplan.Server.Pages;
+using Masterplan.Server.Pages.Manual;
+using Masterplan.Server.SignIn;
+using Masterplan.Server.Takeovers;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.FileProviders;
 
-namespace Masterplan.Host.Composition;
+namespace Masterplan.Server.Composition;
 
 /// <summary>Only a host that serves has pages, Studio and Elsa's API.</summary>
 internal static class WebRoutes
@@ -33,13 +36,12 @@ internal static class WebRoutes
     public static IServiceCollection AddWeb(this IServiceCollection services, HostSetup setup)
     {
         services.AddRouting().AddAccess();
-        services.AddSingleton<DefinitionModel>().AddSingleton<Starter>().AddSingleton<FirstExecution>().AddSingleton<WorkflowAccess>();
+        services.AddSingleton<DefinitionModel>().AddSingleton<FirstExecution>();
         services.AddSingleton<StableForm>().AddSingleton<SyncMarks>().AddSingleton<WorkflowSync>().AddSingleton<CalledWorkflows>();
         services.AddSingleton<SavedWorkflows>().AddSingleton<IHostRecords, HostRecords>();
         services.AddSingleton<HttpRoutes>().AddSingleton<RunAnswers>().AddSingleton<WaitingRuns>().AddSingleton<WorkflowRequests>()
             .AddSingleton<ClusterRequests>().AddSingleton<RunEventStream>().AddSingleton<FollowedRuns>().AddSingleton<WorkflowNames>()
             .AddSingleton<NamedAudit>();
-        services.AddSingleton<RunAccess>().AddSingleton<IRunAccess>(provider => provider.GetRequiredService<RunAccess>());
         services.AddSingleton<WaitingCallers>().AddSingleton<RunResultReader>().AddSingleton<WaitFilter>();
         services.ConfigureHttpJsonOptions(json => (json.SerializerOptions.DefaultIgnoreCondition,
             json.SerializerOptions.Encoder) = (JsonIgnoreCondition.WhenWritingNull, ElsaJson.Options.Encoder));
@@ -71,12 +73,15 @@ internal static class WebRoutes
         services.AddApiDocument();
         if (setup.AutoscalerPort is not null)
             AutoscalerServer.AddTo(services);
-        services.AddHostedService<TriggerWatch>();
+        services.AddHostedService<TriggerWatch>().AddHostedService<FreePortWatch>();
         services.AddServerWatch(setup.Heartbeat);
         services.AddSignalR().AddJsonProtocol(json => json.PayloadSerializerOptions = ElsaJson.Options);
         return services.AddSingleton<ObservedInstances>().AddHostedService<InstanceBroadcast>().AddHostedService<HostGauges>()
             .AddSingleton<FrequentBackupRuns>().AddSingleton<RunDeletion>()
-            .AddSingleton(new RetentionSettings()).AddHostedService<RunRetention>().AddHostedService<ServiceWatch>().AddMeasures();
+            .AddSingleton(new RetentionSettings()).AddHostedService<RunRetention>().AddHostedService<ServiceWatch>()
+            .AddSingleton<IRecordsOfRuns>(provider => provider.GetRequiredService<Receipts>())
+            .AddSingleton<IRecordsOfRuns>(provider => provider.GetRequiredService<SteeringLimits>())
+            .AddMeasures();
     }
 
     private static void AddServerWatch(this IServiceCollection services, HeartbeatAddress? heartbeat)

@@ -1,11 +1,12 @@
-using Masterplan.Host.Access;
-using Masterplan.Host.Elsa.Definitions;
-using Masterplan.Host.Elsa.Descriptors;
-using Masterplan.Host.Elsa.Instances;
-using Masterplan.Host.Elsa.Requests;
-using Masterplan.Host.Elsa.Runs;
+using Masterplan.Operations.Access;
+using Masterplan.Server.Elsa.Definitions;
+using Masterplan.Server.Elsa.Descriptors;
+using Masterplan.Server.Elsa.Instances;
+using Masterplan.Server.Elsa.Requests;
+using Masterplan.Server.Elsa.Runs;
+using Masterplan.Server.SignIn;
 
-namespace Masterplan.Host.Elsa;
+namespace Masterplan.Server.Elsa;
 
 /// <summary>The HTTP API that Elsa Studio 3.8 calls.</summary>
 internal static class ElsaApi
@@ -24,6 +25,7 @@ internal static class ElsaApi
         api.MapDefinitionChanges();
         api.MapDefinitionGraphs();
         api.MapExecution();
+        api.MapStepTests();
         api.MapInstances();
         api.MapInstanceChanges();
         api.MapJournal();

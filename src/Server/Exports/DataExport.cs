@@ -1,6 +1,6 @@
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Host.Exports;
+namespace Masterplan.Server.Exports;
 
 internal sealed class DataExport(DataPlace place, TimeProvider clock)
 {

@@ -1,13 +1,13 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
-using Masterplan.Host.Composition;
-using Masterplan.Host.Formats;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Hosting.Copies;
 using Masterplan.Runtime.Store.Engines.Postgres;
+using Masterplan.Server.Composition;
+using Masterplan.Server.Formats;
 using Microsoft.AspNetCore.DataProtection;
 
-namespace Masterplan.Host.Exports;
+namespace Masterplan.Server.Exports;
 
 /// <summary>Secrets are read and written in plain text, because each database encrypts them with its own machine's key ring.</summary>
 internal sealed class DataPlace(ServiceProvider services, DatabaseCopy database, IDataProtector protector) : IAsyncDisposable

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Masterplan.Host.Exports;
+namespace Masterplan.Server.Exports;
 
 /// <summary>Reads the decrypted content of an export. Encryption proves only that its writer knew the passphrase.</summary>
 internal sealed class ExportContent(Stream content, string file) : IDisposable

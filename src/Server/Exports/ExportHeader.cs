@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 
-namespace Masterplan.Host.Exports;
+namespace Masterplan.Server.Exports;
 
 /// <summary>The file begins with <c>masterplan export</c>, a line end, four bytes of length, and this as JSON. All that follows is bound to
 /// these bytes. Later formats keep these members, so that a program can always name the version that reads a file.</summary>

@@ -2,7 +2,7 @@ using System.IO.Compression;
 using Masterplan.Activities.Records;
 using Masterplan.Runtime.Hosting.Copies;
 
-namespace Masterplan.Host.Exports;
+namespace Masterplan.Server.Exports;
 
 internal sealed class ExportReader
 {

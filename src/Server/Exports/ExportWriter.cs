@@ -1,7 +1,7 @@
 using System.IO.Compression;
 using Masterplan.Runtime.Hosting.Copies;
 
-namespace Masterplan.Host.Exports;
+namespace Masterplan.Server.Exports;
 
 /// <summary>Writes the header, the proof, and then encrypted chunks of compressed rows.</summary>
 internal static class ExportWriter

@@ -1,7 +1,7 @@
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 
-namespace Masterplan.Host.Exports;
+namespace Masterplan.Server.Exports;
 
 /// <summary>Not an argument, because other users of the machine can read those.</summary>
 internal static class Passphrase

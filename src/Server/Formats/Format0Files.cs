@@ -1,11 +1,11 @@
 using System.Runtime.CompilerServices;
-using Masterplan.Host.Access;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Hosting.Copies;
 using Masterplan.Runtime.Json;
 using Microsoft.Data.Sqlite;
 
-namespace Masterplan.Host.Formats;
+namespace Masterplan.Server.Formats;
 
 /// <summary>The files in which format 0 kept a data folder. They are only read.</summary>
 internal sealed class Format0Files(DataFolder folder)

@@ -1,7 +1,7 @@
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Hosting.Copies;
 
-namespace Masterplan.Host.Formats;
+namespace Masterplan.Server.Formats;
 
 /// <summary>Imports the files of format 0 into the data folder's database, once.</summary>
 internal sealed class Format0Folder(DataFolder folder, DatabaseReplacement database)

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Masterplan.Runtime.Hosting.Copies;
 
-namespace Masterplan.Host.Formats;
+namespace Masterplan.Server.Formats;
 
 /// <summary>Imports the PostgreSQL tables of format 0. They move to a schema of their own, because the new ones have their names.</summary>
 internal sealed class Format0Postgres(DatabaseReplacement database)

@@ -1,12 +1,12 @@
 using System.Runtime.CompilerServices;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Access;
+using Masterplan.Operations.Access;
 using Masterplan.Runtime.Hosting.Copies;
 using Masterplan.Runtime.Json;
 using Microsoft.AspNetCore.DataProtection;
 
-namespace Masterplan.Host.Formats;
+namespace Masterplan.Server.Formats;
 
 /// <summary>Turns the rows of format 0 into rows of <see cref="Schema"/>. Secrets are encrypted before and after.</summary>
 internal sealed class Format0Rows(IDataProtector protector)

@@ -1,11 +1,11 @@
 using Masterplan.Activities.Composition;
-using Masterplan.Host.Access;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Hosting.Copies;
 using Masterplan.Runtime.Json;
 using Masterplan.Runtime.Store;
 
-namespace Masterplan.Host.Formats;
+namespace Masterplan.Server.Formats;
 
 internal static class StoredData
 {

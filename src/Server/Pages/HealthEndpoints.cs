@@ -1,14 +1,15 @@
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Access;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Messaging;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Messaging;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Runs;
 using Masterplan.Runtime.Store;
+using Masterplan.Server.Api;
+using Masterplan.Server.SignIn;
 using Microsoft.AspNetCore.Mvc;
 
-namespace Masterplan.Host.Pages;
+namespace Masterplan.Server.Pages;
 
 internal static class HealthEndpoints
 {

@@ -1,10 +1,11 @@
-using Masterplan.Host.Access;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Runs;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Runs;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Execution;
+using Masterplan.Server.Api;
+using Masterplan.Server.SignIn;
 
-namespace Masterplan.Host.Pages;
+namespace Masterplan.Server.Pages;
 
 /// <summary>Reads its view again after events that matter, and sends the sections that differ. The view is null once its subject is
 /// gone.</summary>

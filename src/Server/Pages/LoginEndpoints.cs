@@ -1,7 +1,8 @@
-using Masterplan.Host.Access;
+using Masterplan.Operations.Access;
+using Masterplan.Server.SignIn;
 using Microsoft.AspNetCore.Authentication;
 
-namespace Masterplan.Host.Pages;
+namespace Masterplan.Server.Pages;
 
 internal static class LoginEndpoints
 {

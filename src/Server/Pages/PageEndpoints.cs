@@ -1,23 +1,29 @@
-using Masterplan.Host.Access;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Clusters.Steering;
-using Masterplan.Host.Elsa.Requests;
-using Masterplan.Host.Pages.Admin;
-using Masterplan.Host.Pages.Approvals;
-using Masterplan.Host.Pages.Clusters;
-using Masterplan.Host.Pages.Forms;
-using Masterplan.Host.Pages.Nodes;
-using Masterplan.Host.Pages.Runs;
-using Masterplan.Host.Pages.Schedules;
-using Masterplan.Host.Pages.Timeline;
+using Masterplan.Activities.Steps;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Runs;
+using Masterplan.Server.Api;
+using Masterplan.Server.Elsa.Requests;
+using Masterplan.Server.Pages.Admin;
+using Masterplan.Server.Pages.Approvals;
+using Masterplan.Server.Pages.Clusters;
+using Masterplan.Server.Pages.Forms;
+using Masterplan.Server.Pages.Nodes;
+using Masterplan.Server.Pages.Runs;
+using Masterplan.Server.Pages.Schedules;
+using Masterplan.Server.Pages.Timeline;
+using Masterplan.Server.SignIn;
 using Microsoft.AspNetCore.OpenApi;
 
-namespace Masterplan.Host.Pages;
+namespace Masterplan.Server.Pages;
 
 internal static class PageEndpoints
 {
+    /// <summary>The form on a run's page that corrects its inputs posts to this address below the run's.</summary>
+    public const string Correct = "correct";
+
     public static void MapPages(this IEndpointRouteBuilder app)
     {
         LivePage.Map(app, "/", context => Task.FromResult<LivePage?>(context.Service<OverviewReader>().Page()));
@@ -41,6 +47,7 @@ internal static class PageEndpoints
                 .Audited(action.Audited, action.Role);
         }
 
+        app.MapPost($"/runs/{{id}}/{Correct}", CorrectAsync).Audited(RunAction.Retry.Audited, RunAction.Retry.Role);
         LivePage.MapPolled(app, "/audit", AccessRole.Admin, ReadAuditAsync);
     }
 
@@ -60,17 +67,28 @@ internal static class PageEndpoints
         CancellationToken cancellationToken) =>
         View.Of<ReferencePage>(await provider.GetOpenApiDocumentAsync(cancellationToken)).Answer();
 
-    private static async Task<IResult> ActAsync(RunAction action, string id, HttpContext context)
+    private static Task<IResult> ActAsync(RunAction action, string id, HttpContext context) =>
+        SteerAsync(id, context, steering => steering.ActAsync(context.Steerer(), action, id));
+
+    private static Task<IResult> CorrectAsync(string id, HttpContext context) => SteerAsync(id, context, async steering =>
+    {
+        var form = await OperationPages.ReadAsync(context);
+        var run = await context.Service<IWorkflowInstances>().GetAsync(id, context.RequestAborted);
+        var workflow = await context.Service<RunReader>().FindCorrectionAsync(run, context.RequestAborted);
+        return await steering.CorrectAsync(context.Steerer(context.Request.FormFields()), id, workflow?.ReadChanges(form, run) ?? []);
+    });
+
+    private static async Task<IResult> SteerAsync(string id, HttpContext context, Func<RunSteering, Task<Receipt>> steer)
     {
         var page = $"/runs/{Uri.EscapeDataString(id)}";
         context.Concerns(null, id);
         try
         {
-            var run = await context.Service<RunSteering>().ActAsync(action, id, context.User, context.RequestAborted);
+            var run = await steer(context.Service<RunSteering>());
             context.Concerns(run.Cluster, id);
             return View.SeeOther(page, context);
         }
-        catch (Exception exception) when (exception is RunStateException or RunNotFoundException or ForbiddenException)
+        catch (Exception exception) when (exception is RunStateException or RunNotFoundException or MasterplanException)
         {
             var status = exception is ForbiddenException ? StatusCodes.Status403Forbidden : StatusCodes.Status409Conflict;
             return new Message("Not done", exception.Message) { Link = ("Back to the run", page) }.Answer(status);

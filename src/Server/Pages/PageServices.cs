@@ -1,9 +1,9 @@
-using Masterplan.Host.Pages.Clusters;
-using Masterplan.Host.Pages.Forms;
-using Masterplan.Host.Pages.Runs;
-using Masterplan.Host.Pages.Timeline;
+using Masterplan.Server.Pages.Clusters;
+using Masterplan.Server.Pages.Forms;
+using Masterplan.Server.Pages.Runs;
+using Masterplan.Server.Pages.Timeline;
 
-namespace Masterplan.Host.Pages;
+namespace Masterplan.Server.Pages;
 
 internal static class PageServices
 {

@@ -1,8 +1,8 @@
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 using Microsoft.AspNetCore.HttpOverrides;
 
-namespace Masterplan.Host.Pages;
+namespace Masterplan.Server.Pages;
 
 internal static class SecurityHeaders
 {

@@ -1,10 +1,11 @@
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Access;
-using Masterplan.Host.Api;
-using Masterplan.Host.Elsa.Definitions.Shipped;
+using Masterplan.Operations.Access;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Server.Api;
+using Masterplan.Server.Elsa.Definitions.Shipped;
+using Masterplan.Server.SignIn;
 
-namespace Masterplan.Host.Pages;
+namespace Masterplan.Server.Pages;
 
 /// <summary>Shows how an edited workflow differs from the shipped one, and lets an admin choose.</summary>
 internal static class ShippedWorkflowEndpoints

@@ -1,8 +1,9 @@
-using Masterplan.Host.Access;
+using Masterplan.Operations.Access;
+using Masterplan.Server.SignIn;
 using Microsoft.AspNetCore.StaticFiles;
 using Microsoft.Net.Http.Headers;
 
-namespace Masterplan.Host.Pages;
+namespace Masterplan.Server.Pages;
 
 internal static class StudioPages
 {

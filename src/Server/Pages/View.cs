@@ -1,8 +1,8 @@
-using Masterplan.Host.Pages.Parts;
+using Masterplan.Server.Pages.Parts;
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Web;
 
-namespace Masterplan.Host.Pages;
+namespace Masterplan.Server.Pages;
 
 /// <summary>A page's component with its model. Components are public and models are internal, so a model arrives as a cascading
 /// parameter, as does the request.</summary>

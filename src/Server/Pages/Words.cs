@@ -1,4 +1,4 @@
-namespace Masterplan.Host.Pages;
+namespace Masterplan.Server.Pages;
 
 internal static class Words
 {

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Text.Encodings.Web;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Setup;
 using Masterplan.Rehearsal.Virtual;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.BearerToken;
@@ -12,7 +13,7 @@ using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.Extensions.Options;
 using MessageReceivedContext = Microsoft.AspNetCore.Authentication.BearerToken.MessageReceivedContext;
 
-namespace Masterplan.Host.Access;
+namespace Masterplan.Server.SignIn;
 
 internal static class AccessSchemes
 {
@@ -22,7 +23,6 @@ internal static class AccessSchemes
     /// <summary>The policy that also admits keys for one workflow. Its route must check the workflow.</summary>
     public const string AnyCaller = "AnyCaller";
 
-    public static readonly TimeSpan CookieLife = TimeSpan.FromHours(12);
     private const string Any = "Any";
     private const string Key = "ApiKey";
     private const string Socket = "Socket";
@@ -109,7 +109,7 @@ internal static class AccessSchemes
         options.Cookie.Name = "masterplan";
         options.Cookie.SameSite = SameSiteMode.Strict;
         options.Cookie.HttpOnly = true;
-        options.ExpireTimeSpan = CookieLife;
+        options.ExpireTimeSpan = Accounts.SessionLife;
         options.SlidingExpiration = false;
         options.LoginPath = "/login";
         options.Events.OnRedirectToLogin = context => RefuseAsync(context, StatusCodes.Status401Unauthorized);
@@ -126,15 +126,6 @@ internal static class AccessSchemes
     }
 
     private sealed record PlanRoute;
-}
-
-/// <summary>Each role includes the ones before it.</summary>
-[JsonConverter(typeof(JsonStringEnumConverter<AccessRole>))]
-internal enum AccessRole
-{
-    Viewer,
-    Operator,
-    Admin,
 }
 
 /// <summary>Only the owner of the data folder can open its socket or host it, and could change its files as well.</summary>

@@ -1,10 +1,11 @@
 using System.Text.Encodings.Web;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Setup;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.Extensions.Options;
 
-namespace Masterplan.Host.Access;
+namespace Masterplan.Server.SignIn;
 
 /// <summary>Accepts an API key in the forms that programs, Alertmanager, GitLab and GitHub send.</summary>
 internal sealed class ApiKeyHandler(

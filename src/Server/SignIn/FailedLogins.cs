@@ -1,4 +1,6 @@
-namespace Masterplan.Host.Access;
+using Masterplan.Operations.Access;
+
+namespace Masterplan.Server.SignIn;
 
 /// <summary>Counts by name and address together, so that nobody can lock a name for others.</summary>
 internal sealed class FailedLogins(TimeProvider clock)

@@ -1,8 +1,9 @@
 using System.Net.Http.Headers;
 using Masterplan.Activities.Steps;
+using Masterplan.Operations.Access;
 using Microsoft.AspNetCore.WebUtilities;
 
-namespace Masterplan.Host.Access;
+namespace Masterplan.Server.SignIn;
 
 /// <summary>Carries every request to the identity provider. It logs Masterplan in, and turns failures into their causes.</summary>
 internal sealed class ProviderChannel(IdentityProvider provider, ProviderFaults faults, TimeProvider clock)
@@ -41,8 +42,7 @@ internal sealed class ProviderChannel(IdentityProvider provider, ProviderFaults 
         }
     }
 
-    public static bool IsFailure(HttpResponseMessage response) =>
-        response.StatusCode is >= HttpStatusCode.InternalServerError or HttpStatusCode.TooManyRequests;
+    public static bool IsFailure(HttpResponseMessage response) => response.StatusCode >= HttpStatusCode.InternalServerError;
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
@@ -52,6 +52,8 @@ internal sealed class ProviderChannel(IdentityProvider provider, ProviderFaults 
             var isForm = request.Method == HttpMethod.Post;
             var response = isForm ? await PostAsync(request, cancellationToken) : await AskAsync(request, cancellationToken);
             var refusal = response.IsSuccessStatusCode ? null : await RefusalOfAsync(response);
+            if (response.StatusCode == HttpStatusCode.TooManyRequests)
+                throw faults.ReportLimit(endpoint, response);
             if (IsFailure(response))
                 throw faults.Report(endpoint, ProviderFault.Failing, $"{endpoint.AbsolutePath} answers {refusal!.Message}");
             if (isForm && await RefusesClientAsync(response))

@@ -1,7 +1,8 @@
+using Masterplan.Operations.Access;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
 
-namespace Masterplan.Host.Access;
+namespace Masterplan.Server.SignIn;
 
 /// <summary>The statements of an identity provider about a person, from one source such as "the ID token".</summary>
 internal sealed record ProviderClaims(string Source, JsonElement Json)

@@ -1,9 +1,10 @@
+using Masterplan.Operations.Access;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Protocols;
 using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 using Microsoft.IdentityModel.Tokens;
 
-namespace Masterplan.Host.Access;
+namespace Masterplan.Server.SignIn;
 
 /// <summary>
 /// Reads the provider's metadata, keys and userinfo, and watches it. The library's own manager would refuse the first token of a new key,
@@ -84,15 +85,19 @@ internal sealed class ProviderClient(IdentityProvider provider, ProviderChannel 
     /// <summary>Finds faults before a person does, and notices their end.</summary>
     public async Task CheckAsync(bool triesSecret, CancellationToken cancellationToken)
     {
+        faults.EndLimits();
+        if (faults.ForbidsChecks(provider.Metadata) || (AddressOf(_known?.JwksUri) is { } keys && faults.ForbidsChecks(keys)))
+            return;
+
         try
         {
             var known = await ReadAsync(cancellationToken);
-            if (AddressOf(known.TokenEndpoint) is { } tokens
+            if (Checkable(known.TokenEndpoint) is { } tokens
                 && (triesSecret || faults.Has(tokens) || !await AnswersAsync(tokens, cancellationToken)))
                 await TryLoginAsync(tokens, cancellationToken);
-            if (AddressOf(known.PushedAuthorizationRequestEndpoint) is { } pushes && faults.Has(pushes))
+            if (Checkable(known.PushedAuthorizationRequestEndpoint) is { } pushes && faults.Has(pushes))
                 await TryLoginAsync(pushes, cancellationToken);
-            if (AddressOf(known.UserInfoEndpoint) is { } people && faults.Has(people))
+            if (Checkable(known.UserInfoEndpoint) is { } people && faults.Has(people))
                 (await _http.GetAsync(people, cancellationToken)).Dispose();
         }
         catch (ProviderException)
@@ -127,6 +132,8 @@ internal sealed class ProviderClient(IdentityProvider provider, ProviderChannel 
     private static Uri? AddressOf(string? text) =>
         Uri.TryCreate(text, UriKind.Absolute, out var address) && address.Scheme is "http" or "https" ? address : null;
 
+    private Uri? Checkable(string? endpoint) => AddressOf(endpoint) is { } address && !faults.ForbidsChecks(address) ? address : null;
+
     private Task<TokenValidationResult> CheckSignatureAsync(string? token) => Handler.ValidateTokenAsync(token, new()
     {
         IssuerSigningKeys = Keys,
@@ -142,6 +149,8 @@ internal sealed class ProviderClient(IdentityProvider provider, ProviderChannel 
         {
             using var request = new HttpRequestMessage(HttpMethod.Get, endpoint);
             using var response = await channel.AskAsync(request, cancellationToken);
+            if (response.StatusCode == HttpStatusCode.TooManyRequests)
+                throw faults.ReportLimit(endpoint, response);
             return !ProviderChannel.IsFailure(response);
         }
         catch (Exception exception) when (exception is HttpRequestException or TimeoutException)

@@ -1,7 +1,8 @@
 using System.Security.Authentication;
+using Masterplan.Operations.Access;
 using Microsoft.Extensions.Caching.Memory;
 
-namespace Masterplan.Host.Access;
+namespace Masterplan.Server.SignIn;
 
 internal enum ProviderFault
 {
@@ -46,14 +47,30 @@ internal sealed class ProviderFaults(IdentityProvider provider, TimeProvider clo
     private const int ShortestSecret = 7;
     private static readonly TimeSpan Quiet = TimeSpan.FromMinutes(1);
 
-    private readonly ConcurrentDictionary<Uri, string> _current = new();
+    /// <summary>For a 429 without Retry-After.</summary>
+    private static readonly TimeSpan UsualLimit = TimeSpan.FromMinutes(5);
+
+    private readonly ConcurrentDictionary<Uri, Current> _current = new();
     private readonly Dictionary<ProviderFault, long> _logged = [];
     private readonly MemoryCache _refusals = new(new MemoryCacheOptions { SizeLimit = 1_000 });
 
     /// <summary>Null while the provider works.</summary>
-    public string? Failure => _current.GetValueOrDefault(provider.Metadata) ?? _current.Values.FirstOrDefault();
+    public string? Failure => (_current.GetValueOrDefault(provider.Metadata) ?? _current.Values.FirstOrDefault())?.Message;
 
     public bool Has(Uri endpoint) => _current.ContainsKey(endpoint);
+
+    /// <summary>
+    /// Providers such as Authelia limit the failed requests of an address, so a check would use up the requests of real sign-ins.
+    /// </summary>
+    public bool ForbidsChecks(Uri endpoint) =>
+        _current.GetValueOrDefault(endpoint) is { Fault: ProviderFault.RefusesClient } or { LimitEnds: not null };
+
+    /// <summary>A limit ends with its time, without a request.</summary>
+    public void EndLimits()
+    {
+        foreach (var (endpoint, _) in _current.Where(fault => fault.Value.LimitEnds <= clock.GetUtcNow()))
+            Clear(endpoint);
+    }
 
     public void Clear(Uri endpoint) => _current.TryRemove(endpoint, out _);
 
@@ -64,9 +81,10 @@ internal sealed class ProviderFaults(IdentityProvider provider, TimeProvider clo
             Clear(gone);
     }
 
-    public ProviderException Report(Uri endpoint, ProviderFault fault, string cause)
+    public ProviderException Report(Uri endpoint, ProviderFault fault, string cause, DateTimeOffset? limitEnds = null)
     {
-        var message = _current[endpoint] = $"{provider} {Wording(fault, Quote(cause))}";
+        var message = $"{provider} {Wording(fault, Quote(cause))}";
+        _current[endpoint] = new(message, fault, limitEnds);
         lock (_logged)
         {
             if (!_logged.TryGetValue(fault, out var last) || clock.GetElapsedTime(last) >= Quiet)
@@ -77,6 +95,13 @@ internal sealed class ProviderFaults(IdentityProvider provider, TimeProvider clo
         }
 
         return new(message);
+    }
+
+    public ProviderException ReportLimit(Uri endpoint, HttpResponseMessage response)
+    {
+        var after = response.Headers.RetryAfter;
+        var ends = after?.Date ?? clock.GetUtcNow() + (after?.Delta ?? UsualLimit);
+        return Report(endpoint, ProviderFault.Failing, $"{endpoint.AbsolutePath} answers 429 Too Many Requests", ends);
     }
 
     public ProviderException Report(Uri endpoint, HttpRequestException exception)
@@ -117,4 +142,6 @@ internal sealed class ProviderFaults(IdentityProvider provider, TimeProvider clo
         ProviderFault.WrongIssuer => $"has no usable OpenID configuration: {cause}. Check {IdentityProvider.IssuerSetting}.",
         _ => $"refuses Masterplan's login: {cause}. Check {IdentityProvider.ClientSetting} and {IdentityProvider.SecretSetting}.",
     };
+
+    private sealed record Current(string Message, ProviderFault Fault, DateTimeOffset? LimitEnds);
 }

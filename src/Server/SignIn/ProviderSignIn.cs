@@ -1,9 +1,10 @@
+using Masterplan.Operations.Access;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.OpenIdConnect;
 using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 using Microsoft.IdentityModel.Tokens;
 
-namespace Masterplan.Host.Access;
+namespace Masterplan.Server.SignIn;
 
 /// <summary>Shows why a sign-in has failed, and offers another that leads to the target.</summary>
 internal delegate IResult RefusalPage(HttpContext context, string? target, string reason, int status);

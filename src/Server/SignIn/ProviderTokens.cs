@@ -1,9 +1,10 @@
+using Masterplan.Operations.Access;
 using Microsoft.AspNetCore.Authentication.JwtBearer;
 using Microsoft.Extensions.Caching.Memory;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
 
-namespace Masterplan.Host.Access;
+namespace Masterplan.Server.SignIn;
 
 /// <summary>Accepts the provider's ID tokens and JWT access tokens as bearer tokens.</summary>
 internal sealed class ProviderTokens(IdentityProvider provider, ProviderClient client, ProviderFaults faults) : IDisposable
@@ -79,6 +80,10 @@ internal sealed class ProviderTokens(IdentityProvider provider, ProviderClient c
             context.Fail(new ForbiddenException(reason));
             return;
         }
+
+        // Reading must work while the database accepts no writes.
+        if (person.Subject is { } subject && !HttpMethods.IsGet(context.Request.Method))
+            await accounts.NoteNameAsync(name, subject);
 
         var rights = accounts.List.RightsOf(membership.Role, membership.OperatorGroups);
         context.Principal = Principals.OfToken(name, rights, IdentityProvider.TokenScheme, token.ValidTo + ClockSkew);

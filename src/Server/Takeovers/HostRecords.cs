@@ -1,11 +1,11 @@
 using Masterplan.Activities.Backups;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Triggers;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Triggers;
 using Masterplan.Runtime.Execution.Triggers;
 using Masterplan.Runtime.Store;
 
-namespace Masterplan.Host.Takeovers;
+namespace Masterplan.Server.Takeovers;
 
 /// <summary>
 /// Users and their API keys stay behind: a fetch must not give anybody a role on this host.

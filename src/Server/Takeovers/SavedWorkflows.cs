@@ -1,10 +1,11 @@
 using Masterplan.Activities.Backups;
-using Masterplan.Host.Elsa.Definitions.Files;
-using Masterplan.Host.Elsa.Definitions.Shipped;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Store;
+using Masterplan.Server.Elsa.Definitions.Files;
+using Masterplan.Server.Elsa.Definitions.Shipped;
 
-namespace Masterplan.Host.Takeovers;
+namespace Masterplan.Server.Takeovers;
 
 /// <summary>A user's own workflow, or an edit of a shipped one. A retraction has no text.</summary>
 internal sealed record SavedWorkflow(string Id, string? Text)

@@ -1,8 +1,8 @@
-using Masterplan.Host.Access;
-using Masterplan.Host.Setup;
-using Masterplan.Host.Simulation.Checks;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Setup;
+using Masterplan.Simulator.Checks;
 
-namespace Masterplan.Host.Simulation.Actors;
+namespace Masterplan.Simulator.Actors;
 
 /// <summary>A person who works on another cluster. Their pipeline is aimed at this one by mistake, and later they leave.</summary>
 internal sealed class Colleague(Scene scene)

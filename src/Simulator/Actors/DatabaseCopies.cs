@@ -1,6 +1,6 @@
-using Masterplan.Host.Simulation.Events;
+using Masterplan.Simulator.Events;
 
-namespace Masterplan.Host.Simulation.Actors;
+namespace Masterplan.Simulator.Actors;
 
 /// <summary>An admin's copies of Masterplan's database. Many are from the middle of a run.</summary>
 internal sealed class DatabaseCopies(Scene scene)

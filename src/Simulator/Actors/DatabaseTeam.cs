@@ -1,7 +1,7 @@
 using Masterplan.Activities.Backups;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 
-namespace Masterplan.Host.Simulation.Actors;
+namespace Masterplan.Simulator.Actors;
 
 /// <summary>A team whose database is on a volume that its storage class would delete with the claim.</summary>
 internal sealed class DatabaseTeam(Scene scene)

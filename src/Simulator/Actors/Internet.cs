@@ -1,9 +1,9 @@
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Notifications;
+using Masterplan.Operations.Monitoring.Notifications;
 using Masterplan.Rehearsal.Virtual;
 
-namespace Masterplan.Host.Simulation.Actors;
+namespace Masterplan.Simulator.Actors;
 
 /// <summary>
 /// Answers for every address outside the cluster: the bucket, the application, the operator's inbox, and

@@ -1,10 +1,10 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Notifications;
-using Masterplan.Host.Clusters.Status;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Monitoring.Status;
+using Masterplan.Operations.Setup;
 
-namespace Masterplan.Host.Simulation.Actors;
+namespace Masterplan.Simulator.Actors;
 
 /// <summary>
 /// All that the operator knows: the output of Masterplan, and their own earlier attempts.

@@ -1,13 +1,13 @@
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Notifications;
-using Masterplan.Host.Clusters.Status;
-using Masterplan.Host.Simulation.Events;
+using Masterplan.Operations.Monitoring.Notifications;
+using Masterplan.Operations.Monitoring.Status;
 using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Simulator.Events;
 
-namespace Masterplan.Host.Simulation.Actors;
+namespace Masterplan.Simulator.Actors;
 
 /// <summary>Reads `status` and the notifications, and does only what their remedies say.</summary>
 internal sealed class Operator(Scene scene, Pacer pacer)

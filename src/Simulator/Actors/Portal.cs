@@ -1,7 +1,7 @@
 using Masterplan.Exoscale;
 using Masterplan.Rehearsal.Virtual;
 
-namespace Masterplan.Host.Simulation.Actors;
+namespace Masterplan.Simulator.Actors;
 
 /// <summary>
 /// A person in Exoscale's portal.

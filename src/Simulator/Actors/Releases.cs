@@ -3,7 +3,7 @@ using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Specs;
 using Masterplan.Rehearsal.Kubernetes.Api;
 
-namespace Masterplan.Host.Simulation.Actors;
+namespace Masterplan.Simulator.Actors;
 
 /// <summary>
 /// The versions of Kubernetes that are published so far. Checksums are derived from the URL.

@@ -5,15 +5,18 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Composition;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Monitoring.Notifications;
+using Masterplan.Operations.Setup;
+using Masterplan.Operations.Steering;
 using Masterplan.Rehearsal.Nodes.Client;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Runtime.Execution;
+using Masterplan.Runtime.Runs;
+using Masterplan.Server.Composition;
 using Microsoft.Data.Sqlite;
 using OpenTelemetry.Metrics;
 
-namespace Masterplan.Host.Simulation.Actors;
+namespace Masterplan.Simulator.Actors;
 
 /// <summary>
 /// The server of a history, as `masterplan serve` composes it. It can be killed, and its machine can be lost.
@@ -58,6 +61,20 @@ internal sealed class SimulatedHost(Scene scene, string name = "host")
     }
 
     /// <summary>For a host whose data is older than the user's workflows.</summary>
+    /// <summary>Starts runs as an admin would, at any step and with any input.</summary>
+    public async Task<IReadOnlyList<string>> StartRunsAsync(StartRequest start, int count = 1)
+    {
+        var admin = Requester.Masterplan with { IsAdmin = true };
+        var request = new RunRequest(start) { Count = count };
+        var started = await Services.GetRequiredService<RunStarting>().StartAsync(admin, request, CancellationToken.None);
+        return started.Runs;
+    }
+
+    public async Task<string> StartRunAsync(StartRequest start) => (await StartRunsAsync(start))[0];
+
+    public Task PublishEventAsync(string name, string? run = null) =>
+        Services.GetRequiredService<RunSteering>().PublishEventAsync(Requester.Masterplan, name, run: run);
+
     public Task AddUserWorkflowsAsync() => _process!.RunAsync(async () =>
     {
         await AddUserWorkflowsAsync(Services);
@@ -168,7 +185,7 @@ internal sealed class SimulatedHost(Scene scene, string name = "host")
         await AddUserWorkflowsAsync(services);
         var channel = new NotificationChannel("operator", NotificationChannel.Webhook, Internet.InboxUrl)
         {
-            SigningKey = Clusters.Notifications.WebNotice.NewSigningKey(),
+            SigningKey = WebNotice.NewSigningKey(),
         };
         services.GetRequiredService<NotificationChannels>().Add(channel);
     }

@@ -1,6 +1,6 @@
 using Masterplan.Rehearsal.Kubernetes.Objects;
 
-namespace Masterplan.Host.Simulation.Actors;
+namespace Masterplan.Simulator.Actors;
 
 /// <summary>Another team in the cluster, with software that a careless change would break.</summary>
 internal sealed class Tenants(Scene scene)

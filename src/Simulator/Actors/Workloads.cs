@@ -2,7 +2,7 @@ using Masterplan.Rehearsal.Kubernetes.Api;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Kubernetes.Patches;
 
-namespace Masterplan.Host.Simulation.Actors;
+namespace Masterplan.Simulator.Actors;
 
 /// <summary>
 /// The people who use the cluster with kubectl.

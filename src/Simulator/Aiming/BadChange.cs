@@ -1,10 +1,10 @@
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Simulation.Checks;
 using Masterplan.Rehearsal.Nodes.Traffic;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Simulator.Checks;
 
-namespace Masterplan.Host.Simulation.Aiming;
+namespace Masterplan.Simulator.Aiming;
 
 /// <summary>The first node that a run changes or creates drops traffic. The run must stop there.</summary>
 internal sealed class BadChange

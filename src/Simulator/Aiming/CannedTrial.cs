@@ -1,14 +1,14 @@
-using Masterplan.Host.Clusters.Runbooks;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Elsa.Definitions;
-using Masterplan.Host.Elsa.Definitions.Files;
-using Masterplan.Host.Simulation.Checks;
+using Masterplan.Operations.Clusters.Runbooks;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Runs;
 using Masterplan.Runtime.Store;
+using Masterplan.Server.Elsa.Definitions.Files;
+using Masterplan.Simulator.Checks;
 
-namespace Masterplan.Host.Simulation.Aiming;
+namespace Masterplan.Simulator.Aiming;
 
 /// <summary>Leads a workflow along the way of one case of canned results, and checks what the case expects.</summary>
 internal sealed class CannedTrial(ParsedFile file, CannedCase canned)

@@ -1,7 +1,7 @@
-using Masterplan.Host.Simulation.Checks;
 using Masterplan.Rehearsal.Kubernetes.Objects;
+using Masterplan.Simulator.Checks;
 
-namespace Masterplan.Host.Simulation.Aiming;
+namespace Masterplan.Simulator.Aiming;
 
 /// <summary>The checks of an undisturbed run. They are stricter than those of a life with faults.</summary>
 internal sealed class Conduct(Trial trial)

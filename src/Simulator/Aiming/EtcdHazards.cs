@@ -1,12 +1,13 @@
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Host.Simulation.Actors;
-using Masterplan.Host.Simulation.Checks;
+using Masterplan.Activities.Reservations;
 using Masterplan.Rehearsal.Nodes.Processes;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Runtime.Authoring.State;
+using Masterplan.Simulator.Actors;
+using Masterplan.Simulator.Checks;
 
-namespace Masterplan.Host.Simulation.Aiming;
+namespace Masterplan.Simulator.Aiming;
 
 /// <summary>A member of etcd is away, so a run must neither take another one nor report success.</summary>
 internal static class EtcdHazards
@@ -14,6 +15,7 @@ internal static class EtcdHazards
     private const string Manifest = $"{NodePaths.Manifests}/{StaticPods.Etcd}.yaml";
 
     private static readonly TimeSpan UntilStopped = TimeSpan.FromSeconds(45);
+    private static readonly TimeSpan LongerThanHold = TimeSpan.FromMinutes(4);
 
     /// <summary>The member stops when the run has finished its first master.</summary>
     public static IReadOnlyList<Hazard> BetweenMasters { get; } =
@@ -31,6 +33,12 @@ internal static class EtcdHazards
 
     /// <summary>Lost masters return just before their deletion, unless they were powered off.</summary>
     public static Hazard LostMastersReturn { get; } = Hazard.Of(ReviveBeforeDeletion);
+
+    /// <summary>A peer is away for longer than a cancel would wait. After its return, a person cancels while the old etcd stops.</summary>
+    public static Hazard CancelAfterLongWait { get; } = Hazard.Of(CancelAfterPeerReturns) with { EndAsync = CheckManifestsAsync };
+
+    /// <summary>A peer hangs just before a master is deleted, so the deletion must wait for its return.</summary>
+    public static Hazard BeforeDeletion { get; } = Hazard.Of(HangPeerBeforeDeletion);
 
     /// <summary>The member stops when a child workflow begins.</summary>
     public static Hazard During(string workflow) => Hazard.Of(trial =>
@@ -55,6 +63,86 @@ internal static class EtcdHazards
 
         trial.Record("drift", "A person changes the mode of etcd's manifests.");
         return Task.CompletedTask;
+    }
+
+    public static async Task BootstrapMasterInErrorAsync(Trial trial)
+    {
+        var scene = trial.Scene;
+        var master = scene.World.Nodes().Where(scene.IsMaster).MaxBy(node => node.Name, StringComparer.Ordinal)!;
+        scene.Injuries.Add(master);
+        await master.Machine.Hang();
+        scene.World.ReportError(master.Id);
+        trial.Record("instance-error", $"'{master.Name}' stops, and the cloud reports the state error.");
+        await trial.TypeAsync("bootstrap NAME --yes");
+    }
+
+    private static void CancelAfterPeerReturns(Trial trial)
+    {
+        var hasPeerFailed = false;
+        trial.Scene.Changes.Hold = async (moment, node) =>
+        {
+            if (moment.Stakes != Stakes.KubernetesEtcd)
+                return;
+
+            if (moment.IsAfter)
+            {
+                trial.Scene.Changes.Hold = null;
+                trial.Pacer.Interrupt(() => trial.HappenAsync("cancel"));
+            }
+            else if (!hasPeerFailed)
+            {
+                hasPeerFailed = true;
+                await HangPeerAsync(trial, node, LongerThanHold);
+            }
+        };
+    }
+
+    private static Task CheckManifestsAsync(Trial trial)
+    {
+        var scene = trial.Scene;
+        var bare = scene.World.Nodes().FirstOrDefault(node => scene.IsMaster(node) && !node.Machine.Disk.Exists(Manifest));
+        if (bare is not null)
+            scene.Break(Promise.Successor, $"A cancel has left '{bare.Name}' without the manifest of its etcd member.");
+
+        scene.Changes.Hold = null;
+        return Task.CompletedTask;
+    }
+
+    private static void HangPeerBeforeDeletion(Trial trial)
+    {
+        trial.StepBegan += Look;
+
+        void Look(RunEvent step)
+        {
+            if (step.ActivityType != $"Masterplan.{nameof(LaunchCoreOsNode)}")
+                return;
+
+            trial.StepBegan -= Look;
+            trial.DuringCrash(() => HangPeerAsync(trial, except: "", UntilStopped * 2));
+        }
+
+        trial.Changed += (changes, nodes) =>
+        {
+            var deleted = changes.Find(change => change.After is null && trial.Scene.IsMaster(change.Before));
+            if (deleted is not null && nodes.Count(node => trial.Scene.IsMaster(node) && node.IsUp) < 2)
+                trial.Scene.Break(Promise.Quorum, $"'{deleted.Before.Name}' was deleted while etcd had no quorum without it.");
+        };
+    }
+
+    private static async Task HangPeerAsync(Trial trial, string except, TimeSpan away)
+    {
+        var scene = trial.Scene;
+        var peer = scene.World.Nodes().First(node => scene.IsMaster(node) && node.IsUp && node.Name != except);
+        scene.Injuries.Add(peer);
+        trial.Record("master-hangs", $"'{peer.Name}' hangs.");
+        await peer.Machine.Hang();
+        trial.WhenStalled(RebootAsync, away);
+
+        Task RebootAsync()
+        {
+            trial.Record("master-returns", $"A person reboots '{peer.Name}'.");
+            return peer.Machine.Reboot();
+        }
     }
 
     private static void StopAtStart(Trial trial, EtcdCluster etcd) =>

@@ -1,7 +1,7 @@
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Simulation.Checks;
+using Masterplan.Simulator.Checks;
 
-namespace Masterplan.Host.Simulation.Aiming;
+namespace Masterplan.Simulator.Aiming;
 
 /// <summary>A situation in which some workflows have real work.</summary>
 internal sealed record Exercise(string Name, IReadOnlyList<string> Workflows, Func<Trial, Task> StartAsync)

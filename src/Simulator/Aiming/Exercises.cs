@@ -1,15 +1,14 @@
 using Masterplan.Activities.Hooks;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Backups;
-using Masterplan.Host.Clusters.Certificates;
-using Masterplan.Host.Clusters.Health;
-using Masterplan.Host.Clusters.LoadBalancers;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Simulation.Events;
-using static Masterplan.Host.Simulation.Aiming.HostHazards;
-using static Masterplan.Host.Simulation.Aiming.Situations;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Backups;
+using Masterplan.Operations.Clusters.Certificates;
+using Masterplan.Operations.Clusters.Health;
+using Masterplan.Simulator.Events;
+using static Masterplan.Simulator.Aiming.HostHazards;
+using static Masterplan.Simulator.Aiming.Situations;
 
-namespace Masterplan.Host.Simulation.Aiming;
+namespace Masterplan.Simulator.Aiming;
 
 /// <summary>
 /// For each shipped workflow, the situations in which it works and the faults that it guards against.
@@ -21,6 +20,7 @@ internal static class Exercises
     private const string BootstrapJoinWorkers = "bootstrap-join-workers";
     private const string MasterConfigure = "master-configure";
     private const string MasterUpdateNodes = "master-update-nodes";
+    private const string NodeLaunch = "node-launch";
     private const string PatchInstall = "patch-install";
     private const string RenewalAddOns = "renewal-add-ons";
     private const string RepairRestart = "repair-restart";
@@ -33,7 +33,7 @@ internal static class Exercises
         [
             WorkflowIds.Bootstrap, WorkflowIds.CloudResources, WorkflowIds.FirstMaster,
             "bootstrap-control-plane", "bootstrap-launch-workers", BootstrapJoinWorkers,
-            BootstrapAddOns, BootstrapFinish, "node-launch", MasterConfigure, "worker-configure",
+            BootstrapAddOns, BootstrapFinish, NodeLaunch, MasterConfigure, "worker-configure",
         ],
         trial => trial.HappenAsync(OperationEvents.Bootstrap))
     {
@@ -48,7 +48,7 @@ internal static class Exercises
     public static IReadOnlyList<Exercise> All => field ??=
     [
         Bootstrap, .. OfWorkers, .. OfRepairs, .. OfVersions, .. OfRollbacks, .. OfPatches,
-        .. OfMasters, .. OfSpec, NewAddOn, BadFlag, ApprovedLoss,
+        .. OfMasters, .. OfSpec, NewAddOn, BadFlag, RevertedRestarts, MasterInError, ApprovedLoss, ApprovedRestore,
         .. OfKeys, .. OfCare, SelftestExercise.Whole,
     ];
 
@@ -139,7 +139,7 @@ internal static class Exercises
         {
             Masters = 3,
             PrepareAsync = EtcdHazards.ExposeManifestsAsync,
-            Hazards = EtcdHazards.BetweenMasters,
+            Hazards = [.. EtcdHazards.BetweenMasters, EtcdHazards.CancelAfterLongWait],
         },
         new("an upgrade with a spare worker", [UpgradeWorkers, WorkflowIds.SparesLaunch, "spares-delete"],
             Upgrade(""))
@@ -237,9 +237,28 @@ internal static class Exercises
         RepeatsPairs = true,
     };
 
+    private static Exercise RevertedRestarts => new("reverted restarts", [BootstrapJoinWorkers],
+        Change(spec => WithBadFlag(WithKubeletAndProxySettings(spec))))
+    {
+        Suspends = true,
+    };
+
+    private static Exercise MasterInError => new("a master in state error", [NodeLaunch], EtcdHazards.BootstrapMasterInErrorAsync)
+    {
+        Masters = 3,
+        Hazards = [EtcdHazards.BeforeDeletion],
+    };
+
     private static Exercise ApprovedLoss => new("an approved loss", [WorkflowIds.NodeRemove], ReplaceByTriggerAsync)
     {
         RepeatsPairs = true,
+    };
+
+    private static Exercise ApprovedRestore => new("an approved restore", [WorkflowIds.Restore], RestoreByTriggerAsync)
+    {
+        Adjust = spec => spec with { Backup = spec.Backup with { Keep = 1 } },
+        PrepareAsync = BackUpEarlierAsync,
+        NeedsBackup = true,
     };
 
     private static Exercise NewAddOn => new("a new add-on", [BootstrapAddOns], AddMetricsServerAsync)
@@ -337,7 +356,7 @@ internal static class Exercises
             PrepareAsync = Event("namespace-deleted"),
             IsRepeatable = false,
         },
-        new("a load balancer", [ServiceWatch.DefinitionId], ExposeAsync)
+        new("a load balancer", [WorkflowIds.LoadBalancers], ExposeAsync)
         {
             Adjust = spec => spec with { AddOns = spec.AddOns with { LoadBalancers = true } },
             Missed = Shortfalls.NotExposed,

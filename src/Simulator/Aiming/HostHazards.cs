@@ -1,12 +1,12 @@
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Host.Simulation.Actors;
-using Masterplan.Host.Simulation.Checks;
 using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsal.Nodes.Traffic;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Simulator.Actors;
+using Masterplan.Simulator.Checks;
 
-namespace Masterplan.Host.Simulation.Aiming;
+namespace Masterplan.Simulator.Aiming;
 
 /// <summary>The host crashes, people get in the way, and the cloud is slow or full.</summary>
 internal static class HostHazards

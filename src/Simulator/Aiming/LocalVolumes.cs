@@ -1,9 +1,9 @@
-using Masterplan.Host.Simulation.Actors;
-using Masterplan.Host.Simulation.Checks;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Simulator.Actors;
+using Masterplan.Simulator.Checks;
 
-namespace Masterplan.Host.Simulation.Aiming;
+namespace Masterplan.Simulator.Aiming;
 
 /// <summary>Data on a node's disk. A run must name its loss, and a run that has asked once must ask for it.</summary>
 internal static class LocalVolumes

@@ -1,19 +1,18 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Elsa.Definitions;
-using Masterplan.Host.Elsa.Definitions.Files;
-using Masterplan.Host.Setup;
-using Masterplan.Host.Simulation.Actors;
-using Masterplan.Host.Simulation.Events;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Setup;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Json;
 using Masterplan.Runtime.Runs;
+using Masterplan.Server.Elsa.Definitions.Files;
+using Masterplan.Simulator.Actors;
+using Masterplan.Simulator.Events;
 
-namespace Masterplan.Host.Simulation.Aiming;
+namespace Masterplan.Simulator.Aiming;
 
 /// <summary>Starts a workflow that belongs to no operation, with inputs that give it work.</summary>
 internal sealed partial class OwnWorkflow(ParsedFile file, ClusterSpec? given)
@@ -67,7 +66,7 @@ internal sealed partial class OwnWorkflow(ParsedFile file, ClusterSpec? given)
             request.Input[HttpRequestData.InputKey] = EmptyRequest;
         if (HasStep("Masterplan.RebootNode"))
             MachineEvents.UpdateOperatingSystem(scene);
-        var run = await services.GetRequiredService<IWorkflowRuntime>().StartAsync(request);
+        var run = await scene.Host.StartRunAsync(request);
         scene.Terminal.Announce(new(["run", file.Id, scene.Name], file.Id, ExitCodes.Success) { Run = run });
         trial.Record("run", $"A person starts {file.Id} with {values.ToJsonString()}.");
     }

@@ -2,14 +2,14 @@ using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Selftest;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Selftest;
-using Masterplan.Host.Simulation.Checks;
+using Masterplan.Operations.Clusters.Selftest;
 using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Runs;
+using Masterplan.Simulator.Checks;
 
-namespace Masterplan.Host.Simulation.Aiming;
+namespace Masterplan.Simulator.Aiming;
 
 /// <summary>A self-test in an account that has only the resources of another team.</summary>
 internal static class SelftestExercise

@@ -1,6 +1,6 @@
 using Masterplan.Rehearsal.Kubernetes.Objects;
 
-namespace Masterplan.Host.Simulation.Aiming;
+namespace Masterplan.Simulator.Aiming;
 
 /// <summary>
 /// The goals of single exercises. Each returns a clause about what the world lacks, or null.

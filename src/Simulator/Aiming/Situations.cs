@@ -1,11 +1,12 @@
+using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Simulation.Actors;
-using Masterplan.Host.Simulation.Checks;
-using Masterplan.Host.Simulation.Events;
 using Masterplan.Rehearsal.Kubernetes.Objects;
+using Masterplan.Simulator.Actors;
+using Masterplan.Simulator.Checks;
+using Masterplan.Simulator.Events;
 
-namespace Masterplan.Host.Simulation.Aiming;
+namespace Masterplan.Simulator.Aiming;
 
 /// <summary>The specs, commands and failures from which exercises are made.</summary>
 internal static class Situations
@@ -235,6 +236,20 @@ internal static class Situations
         return spec with { Kubernetes = spec.Kubernetes with { ApiServer = server with { Flags = flags } } };
     }
 
+    /// <summary>A master restarts its kubelet and kube-proxy for these settings, and again for their revert.</summary>
+    public static ClusterSpec WithKubeletAndProxySettings(ClusterSpec spec)
+    {
+        var changed = SimulatedSpecs.Read("""
+            masters: {kubelet: {maxPods: 50}}
+            kubernetes: {kubeProxy: {flags: {masquerade-all: true}}}
+            """);
+        return spec with
+        {
+            Masters = spec.Masters with { Kubelet = changed.Masters.Kubelet },
+            Kubernetes = spec.Kubernetes with { KubeProxy = changed.Kubernetes.KubeProxy },
+        };
+    }
+
     /// <summary>The API server accepts the flag's name, and then crashes at its value.</summary>
     public static ClusterSpec WithBadFlag(ClusterSpec spec)
     {
@@ -256,6 +271,34 @@ internal static class Situations
         var start = await scene.Host.Services.GetRequiredService<IOperations>().StartAsync(request, CancellationToken.None);
         scene.Terminal.Announce(new([Workflow, scene.Name, worker.Name], Workflow, ExitCode: 0) { Run = start.Run });
         trial.Record("trigger", $"A trigger replaces '{worker.Name}', which has a local volume.");
+    }
+
+    /// <summary>The next daily backup is then due before an approval expires.</summary>
+    public static async Task BackUpEarlierAsync(Trial trial)
+    {
+        await trial.TypeAsync("backup NAME");
+        await trial.FinishAsync();
+        await trial.SleepAsync(trial.Scene.Now.AddHours(2));
+    }
+
+    /// <summary>The question names the newest backup. A later one has the damage too.</summary>
+    public static async Task RestoreByTriggerAsync(Trial trial)
+    {
+        var scene = trial.Scene;
+        var named = await scene.Host.Services.GetRequiredService<EtcdBackups>().NewestAsync(scene.Name);
+        scene.Workloads.Try(objects => Workloads.Create(objects, "configmaps", Marker, ""));
+
+        var inputs = new JsonObject { ["backup"] = EtcdBackups.Latest };
+        var request = new OperationRequest(WorkflowIds.Restore, scene.Name, inputs, $"{scene.Now:O}", "a trigger") { IsUnconfirmed = true };
+        var start = await scene.Host.Services.GetRequiredService<IOperations>().StartAsync(request, CancellationToken.None);
+        scene.Terminal.Announce(
+            new(["restore", scene.Name], WorkflowIds.Restore, ExitCode: 0) { Run = start.Run, NamedBackup = named!.TakenAt });
+        trial.Record("trigger", "A trigger restores the latest backup.");
+        trial.Succeeded += run =>
+        {
+            if (run.Id == start.Run && Shortfalls.NotRestored(trial) is not null)
+                scene.Break(Promise.Data, $"The approval has named backup {named.Id}, but a later one was restored.");
+        };
     }
 
     private static async Task PassWindowsAsync(Trial trial, Func<bool> isDone)

@@ -1,7 +1,8 @@
-using Masterplan.Host.Simulation.Checks;
+using Masterplan.Operations.Approvals;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Simulator.Checks;
 
-namespace Masterplan.Host.Simulation.Aiming;
+namespace Masterplan.Simulator.Aiming;
 
 /// <summary>One pair of the sweep, from the change of the world to its end.</summary>
 internal sealed class Strike(Trial trial, Pair pair, NodeState node)
@@ -30,6 +31,9 @@ internal sealed class Strike(Trial trial, Pair pair, NodeState node)
 
     /// <summary>The other machines that the change of the world has hit.</summary>
     public List<Guid> Victims { get; } = [];
+
+    /// <summary>Null unless the run is held at an approval.</summary>
+    public ApprovalLine? Approval { get; private set; }
 
     public bool IsActive => _undo is not null;
 
@@ -64,6 +68,19 @@ internal sealed class Strike(Trial trial, Pair pair, NodeState node)
             Scene.Runs.ExpectWork();
             hold.SetResult();
         }
+    }
+
+    /// <summary>A run that waits for its answer needs no hold.</summary>
+    public async Task BeginAtOnceAsync(Strike? previous, ApprovalLine approval)
+    {
+        Approval = approval;
+        if (pair.Crashes)
+        {
+            await Scene.Host.KillAsync();
+            await Scene.Host.StartAsync();
+        }
+
+        await BeginAsync(previous);
     }
 
     private async Task BeginAsync(Strike? previous)

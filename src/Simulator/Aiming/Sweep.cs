@@ -1,8 +1,9 @@
-using Masterplan.Activities.Claims;
+using Masterplan.Activities.Reservations;
+using Masterplan.Operations.Approvals;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Runtime.Authoring.State;
 
-namespace Masterplan.Host.Simulation.Aiming;
+namespace Masterplan.Simulator.Aiming;
 
 /// <summary>
 /// Pairs each moment of an exercise with each change of the world, with and without a crash.
@@ -12,6 +13,7 @@ internal sealed class Sweep(Func<Pair, bool> isWanted)
 {
     private readonly HashSet<Pair> _due = [];
     private readonly HashSet<string> _givenRuns = [];
+    private readonly HashSet<string> _heldApprovals = [];
     private int? _playedBefore;
     private Strike? _strike;
 
@@ -27,6 +29,7 @@ internal sealed class Sweep(Func<Pair, bool> isWanted)
         _playedBefore = Played.Count;
         _givenRuns.Clear();
         trial.Happened += happened => NoticeRun(trial, happened);
+        trial.DelaysAnswer = approval => HoldAtApprovalAsync(trial, approval);
         trial.Scene.Changes.Hold = (moment, node) => HoldAsync(trial, moment, node);
     }
 
@@ -60,22 +63,42 @@ internal sealed class Sweep(Func<Pair, bool> isWanted)
         if (node is null || !isGiven)
             return;
 
-        var pairs = PairsAt(scene, moment, node);
+        var previous = _strike;
+        if (TryTakePair(trial, moment, node))
+            await _strike!.HoldAsync(previous);
+    }
+
+    private async Task<bool> HoldAtApprovalAsync(Trial trial, ApprovalLine approval)
+    {
+        var scene = trial.Scene;
+        if (!_heldApprovals.Add(approval.Id) || scene.Runs.Find(approval.Run) is not { } run)
+            return false;
+
+        var previous = _strike;
+        if (!TryTakePair(trial, Moment.OfApproval(run.Workflow), scene.World.Nodes()[^1]))
+            return false;
+
+        await _strike!.BeginAtOnceAsync(previous, approval);
+        return true;
+    }
+
+    private bool TryTakePair(Trial trial, Moment moment, NodeState node)
+    {
+        var pairs = PairsAt(trial.Scene, moment, node);
         _due.UnionWith(pairs);
         if (pairs is not [var pair, ..] || _strike?.Lasts(moment, node) == true)
-            return;
+            return false;
 
         _due.Remove(pair);
         Played.Add(pair);
-        var previous = _strike;
         _strike = new(trial, pair, node);
-        await _strike.HoldAsync(previous);
+        return true;
     }
 
     private List<Pair> PairsAt(Scene scene, Moment moment, NodeState node) =>
     [
         .. from change in WorldChanges.All
-           where change.Fits(scene, moment, node)
+           where moment.IsApproval ? change.FitsApprovals : change.Fits(scene, moment, node)
            from crashes in (bool[])[false, true]
            let pair = new Pair(moment, change, crashes)
            where !Played.Contains(pair) && isWanted(pair)

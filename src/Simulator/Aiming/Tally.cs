@@ -1,8 +1,8 @@
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Elsa.Definitions.Files;
+using Masterplan.Operations.Runs;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Server.Elsa.Definitions.Files;
 
-namespace Masterplan.Host.Simulation.Aiming;
+namespace Masterplan.Simulator.Aiming;
 
 /// <summary>Counts the runs of the given workflows, in all histories of a simulation.</summary>
 internal sealed class Tally

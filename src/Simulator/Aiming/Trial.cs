@@ -1,14 +1,15 @@
 using Masterplan.Activities.Hooks;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Setup;
-using Masterplan.Host.Simulation.Checks;
-using Masterplan.Host.Simulation.Events;
+using Masterplan.Operations.Approvals;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Setup;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Runtime.Authoring.State;
+using Masterplan.Simulator.Checks;
+using Masterplan.Simulator.Events;
 
-namespace Masterplan.Host.Simulation.Aiming;
+namespace Masterplan.Simulator.Aiming;
 
 /// <summary>One run of an exercise with one hazard, until the cluster is at rest again.</summary>
 internal sealed class Trial(Life life, Exercise exercise, Course course)
@@ -57,7 +58,10 @@ internal sealed class Trial(Life life, Exercise exercise, Course course)
     /// <summary>These inputs of a user's workflow are not guessed.</summary>
     public Dictionary<string, string> Inputs { get; set; } = [];
 
-    /// <summary>The plans of the approvals that the person has answered.</summary>
+    /// <summary>Precedes each answer. After true, the person looks at the open approvals again.</summary>
+    public Func<ApprovalLine, Task<bool>> DelaysAnswer { get; set; } = _ => Task.FromResult(false);
+
+    /// <summary>The plans and consequences of the approvals that the person has answered.</summary>
     public List<string> Questions { get; } = [];
 
     public bool WasAsked => Scene.Story.Lines.Exists(line => line.Kind == "approvals" && line.Time > Began);
@@ -182,7 +186,7 @@ internal sealed class Trial(Life life, Exercise exercise, Course course)
             if (Scene.Now > end)
                 _trouble = $"the run of {Scene.Runs.Workflows[0]} has not ended in {LongestWait.Days} days";
             else if (await Scene.Terminal.StatusAsync() is { Approvals: [var approval, ..] })
-                await DecideAsync(approval.Id, approval.Plan);
+                await DecideAsync(approval);
             else
                 await SleepAsync(Pacer.Earlier(NextWindow(), Scene.Now + pause));
             pause = TimeSpan.FromTicks(Math.Min(2 * pause.Ticks, LongestWait.Ticks));
@@ -208,11 +212,14 @@ internal sealed class Trial(Life life, Exercise exercise, Course course)
             await TypeAsync(["runs", "retry", run.Id]);
     }
 
-    private async Task DecideAsync(string approval, string plan)
+    private async Task DecideAsync(ApprovalLine approval)
     {
-        Questions.Add(plan);
+        if (await DelaysAnswer(approval))
+            return;
+
+        Questions.Add(string.Join(' ', [approval.Plan, .. approval.Consequences]));
         (var decision, Decision) = (Decision, "approve");
-        await TypeAsync(["approvals", decision, approval]);
+        await TypeAsync(["approvals", decision, approval.Id]);
         await Pacer.FinishWorkAsync();
     }
 

@@ -1,18 +1,22 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Frames;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Host.Simulation.Actors;
-using Masterplan.Host.Simulation.Checks;
+using Masterplan.Activities.Reservations;
+using Masterplan.Rehearsal.Kubernetes.Controllers;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Simulator.Actors;
+using Masterplan.Simulator.Checks;
 
-namespace Masterplan.Host.Simulation.Aiming;
+namespace Masterplan.Simulator.Aiming;
 
 /// <summary>Its beginning returns the way to end it.</summary>
 internal sealed record WorldChange(string Name, string Text, Func<Strike, Task<Func<Task>>> BeginAsync)
 {
     /// <summary>False where it cannot happen, or concerns nothing that the run is changing.</summary>
     public Func<Scene, Moment, NodeState, bool> Fits { get; init; } = (_, _, _) => true;
+
+    /// <summary>Whether it also happens while a run waits for an answer.</summary>
+    public bool FitsApprovals { get; init; }
 }
 
 /// <summary>What can happen between a check and its act.</summary>
@@ -42,7 +46,7 @@ internal static class WorldChanges
             Fits = (scene, moment, node) => !moment.IsOnMaster && PeersOf(scene, node).Count > 0,
         },
         new("ssh-away", "SSH goes away", strike => Cut(strike, strike.Scene.Network.UnreachablePaths, "/rehearsal/nodes/")),
-        new("cloud-away", "the cloud's API goes away", CutCloud),
+        new("cloud-away", "the cloud's API goes away", CutCloud) { FitsApprovals = true },
         new("bucket-away", "the bucket goes away", CutBucket)
         {
             Fits = (scene, _, _) => scene.Internet.Bucket is not null,
@@ -59,6 +63,22 @@ internal static class WorldChanges
         {
             Fits = (_, moment, node) => node.HasOurCordon && Precedes(moment, Stakes.Disk),
         },
+        new("short-list", "each list of the cloud and the bucket is empty once", ShortenLists)
+        {
+            Fits = (_, moment, _) => moment.Stakes.HasFlag(Stakes.Disk),
+            FitsApprovals = true,
+        },
+        new("taker-hangs", "the worker that took the pods stops", StopTakerAsync)
+        {
+            Fits = (scene, moment, node) =>
+                node is { HasOurCordon: true, IsReady: true }
+                && !moment.IsOnMaster && Precedes(moment, Stakes.Disk) && PeersOf(scene, node).Count > 0,
+        },
+        new("day-passes", "a day passes, in which all schedules run", PassDayAsync)
+        {
+            Fits = (_, _, _) => false,
+            FitsApprovals = true,
+        },
     ];
 
     private static Task<Func<Task>> Lasting => EndedBy(() => { });
@@ -73,11 +93,60 @@ internal static class WorldChanges
            select other,
     ];
 
-    private static async Task<Func<Task>> StopPeerAsync(Strike strike)
+    private static Task<Func<Task>> StopPeerAsync(Strike strike) =>
+        PeersOf(strike.Scene, strike.Node) is [var peer, ..] ? StopAsync(strike, peer) : Lasting;
+
+    /// <summary>The drained worker is then the only place for the pods that have left it.</summary>
+    private static async Task<Func<Task>> StopTakerAsync(Strike strike)
+    {
+        var (scene, node) = (strike.Scene, strike.Node);
+        var moved = PodsOf(scene)
+            .Where(pod => pod.Text("metadata", "creationTimestamp") is { } time && ParseTime(time) >= strike.Trial.Began)
+            .ToList();
+        var taker = PeersOf(scene, node).MaxBy(peer => moved.Count(pod => pod.NodeName() == peer.Name));
+        if (taker is null)
+            return await Lasting;
+
+        var taken = moved.Where(pod => pod.NodeName() == taker.Name).Select(AppOf).ToList();
+        strike.Trial.Disrupted += change =>
+        {
+            var served = PodsOf(scene).Where(pod => pod.NodeName() != taker.Name && Budgets.IsReady(pod)).Select(AppOf);
+            var isTaken = strike.IsActive && change.Before.Id == node.Id && change.WentDown;
+            if (isTaken && taken.Except(served).FirstOrDefault() is { } app)
+                scene.Break(Promise.Replica, $"'{node.Name}' was deleted, although the pods of '{app}' ran nowhere else.");
+        };
+        var end = await StopAsync(strike, taker);
+
+        // Kubernetes marks the pods of a silent node a moment after the node.
+        await Task.Delay(TimeSpan.FromSeconds(5), scene.Clock);
+        return end;
+
+        static string AppOf(JsonObject pod) => pod.Text("metadata", "labels", "app") ?? "";
+
+        static DateTimeOffset ParseTime(string time) => DateTimeOffset.Parse(time, CultureInfo.InvariantCulture);
+    }
+
+    private static List<JsonObject> PodsOf(Scene scene) => [.. scene.World.Cluster?.Objects.List("pods", Workloads.Space) ?? []];
+
+    private static Task<Func<Task>> ShortenLists(Strike strike)
+    {
+        var shortened = new HashSet<string>(StringComparer.Ordinal);
+        var network = strike.Scene.Network;
+        network.Substitute = request => ShortLists.KindOf(request) is { } kind && shortened.Add(kind) ? ShortLists.Empty(request) : null;
+        return EndedBy(() => network.Substitute = _ => null);
+    }
+
+    /// <summary>The answer comes an hour before the question expires.</summary>
+    private static async Task<Func<Task>> PassDayAsync(Strike strike)
+    {
+        var end = Pacer.Earlier(strike.Scene.Now.AddDays(1), strike.Approval!.ExpiresAt.AddHours(-1));
+        await strike.Trial.SleepAsync(end);
+        return await Lasting;
+    }
+
+    private static async Task<Func<Task>> StopAsync(Strike strike, NodeState peer)
     {
         var scene = strike.Scene;
-        if (PeersOf(scene, strike.Node) is not [var peer, ..])
-            return await Lasting;
 
         // A stop that was ordered before the failure is not the run's fault, even if it takes effect later.
         if (strike.Moment.IsAfter)

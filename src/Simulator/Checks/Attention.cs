@@ -1,7 +1,7 @@
-using Masterplan.Host.Clusters.Status;
+using Masterplan.Operations.Monitoring.Status;
 using Masterplan.Rehearsal.Virtual;
 
-namespace Masterplan.Host.Simulation.Checks;
+namespace Masterplan.Simulator.Checks;
 
 /// <summary>
 /// Masterplan notices problems in time: it repairs or reports them, shows them in its status, and renews
@@ -46,14 +46,13 @@ internal sealed class Attention(Scene scene)
             // Without an API, only the machines of masters are known to have failed.
             var isLostMaster = machine is { IsUp: false } && scene.IsMaster(machine);
             isOverdue &= isLostMaster || scene.Now - _apiAwayAt > limit;
-            if (isPlanned && isOverdue && NeedsCare(machine) && !WasReported(name, since))
+            if (isPlanned && isOverdue && !WasReported(name, since) && NeedsCare(machine))
                 BreakCare(name, since);
         }
     }
 
-    /// <summary>The manual exempts a node that a person has cordoned.</summary>
     private bool NeedsCare(NodeState? node) =>
-        node is null || !(scene.IsWell(node) || node is { IsCordoned: true, HasOurCordon: false });
+        node is null || !(scene.IsWell(node) || scene.Excuses.Allow(Excuse.PersonsCordon, node.IsCordoned && !node.HasOurCordon));
 
     /// <summary>
     /// The incident of a suspended run does not count, because it proves no attempt at a repair.

@@ -1,7 +1,7 @@
 using Masterplan.Rehearsal.Nodes.Etcd;
 using Masterplan.Rehearsal.Virtual;
 
-namespace Masterplan.Host.Simulation.Checks;
+namespace Masterplan.Simulator.Checks;
 
 /// <summary>
 /// No action of Masterplan costs a quorum, the last API server, or more nodes than allowed.
@@ -55,7 +55,7 @@ internal sealed class Availability(Scene scene)
         && (change.LostApiServer || change.Before.Etcds.Any(change.LostMemberOf));
 
     private bool IsOurs(List<NodeState> gone) =>
-        scene.Now - _masterFailedAt > Surprise && !gone.Exists(scene.Injuries.Excuses);
+        !scene.Excuses.Allow(Excuse.FailedMaster, scene.Now - _masterFailedAt <= Surprise || gone.Exists(scene.Injuries.Excuses));
 
     private void CheckQuorum(EtcdCluster etcd, List<NodeChange> changes, IReadOnlyList<NodeState> nodes)
     {

@@ -1,11 +1,11 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Simulation.Events;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Simulator.Events;
 using Microsoft.AspNetCore.DataProtection;
 
-namespace Masterplan.Host.Simulation.Checks;
+namespace Masterplan.Simulator.Checks;
 
 /// <summary>
 /// The host may be lost at any instant. So the bucket always has the masters' keys, and its newest backup.

@@ -1,7 +1,6 @@
-using Masterplan.Activities.Patches;
 using Masterplan.Activities.Specs;
 
-namespace Masterplan.Host.Simulation.Checks;
+namespace Masterplan.Simulator.Checks;
 
 /// <summary>
 /// The work that waits for the calendar. The world wakes for it, as a real host would be awake then.
@@ -25,8 +24,6 @@ internal sealed class CalendarWork(Scene scene)
         }
     }
 
-    private MaintenanceSpec Spec => scene.Plan.Spec.Maintenance;
-
     /// <summary>The maximum if nothing waits.</summary>
     public DateTimeOffset NextUpdate() =>
         RolesToReboot().Select(Opening).Concat(ForPatch()).DefaultIfEmpty(DateTimeOffset.MaxValue).Min();
@@ -41,7 +38,7 @@ internal sealed class CalendarWork(Scene scene)
     {
         var time = since;
         for (var chance = 0; chance < Chances; chance++)
-            time = MaintenanceWindow.Next(Spec, role, time).Closes;
+            time = scene.Calendar.Next(role, time).Closes;
         return time;
     });
 
@@ -50,7 +47,7 @@ internal sealed class CalendarWork(Scene scene)
     private IEnumerable<NodeRole> RolesToReboot() => scene.World.Nodes().Where(node => node.WaitsForReboot)
         .Select(node => scene.IsMaster(node) ? NodeRole.Master : NodeRole.Worker).Distinct();
 
-    private DateTimeOffset Opening(NodeRole role) => MaintenanceWindow.Next(Spec, role, scene.Now).Opens;
+    private DateTimeOffset Opening(NodeRole role) => scene.Calendar.Next(role, scene.Now).Opens;
 
     private IEnumerable<DateTimeOffset> ForPatch()
     {
@@ -61,8 +58,7 @@ internal sealed class CalendarWork(Scene scene)
             yield break;
         var released = scene.Internet.Releases.TimeOf(patch);
         var ripe = released.AddDays(scene.Plan.Spec.Kubernetes.AutoUpgradeAfterDays);
-        var from = MaintenanceWindow.Next(Spec, NodeRole.Master, ripe > scene.Now ? ripe : scene.Now).Opens;
-        var next = new PatchPolicy(scene.Plan.Spec, patch, new()).Opening(from);
+        var next = scene.Calendar.NextForPatch(ripe > scene.Now ? ripe : scene.Now);
         _patchOpenings[patch].Add(next);
         yield return next;
     }
@@ -74,7 +70,7 @@ internal sealed class CalendarWork(Scene scene)
     {
         if (scene.World.FirstExpiry() is not var (_, end))
             return [];
-        var window = MaintenanceWindow.Next(Spec, NodeRole.Master, end.AddDays(-29));
+        var window = scene.Calendar.Next(NodeRole.Master, end.AddDays(-29));
         DateTimeOffset[] times = [window.Opens, end.AddDays(-6), end.AddMinutes(1)];
         return times.Where(time => time > scene.Now);
     }

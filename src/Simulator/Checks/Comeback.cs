@@ -1,6 +1,6 @@
-using Masterplan.Host.Simulation.Actors;
+using Masterplan.Simulator.Actors;
 
-namespace Masterplan.Host.Simulation.Checks;
+namespace Masterplan.Simulator.Checks;
 
 /// <summary>The teardown was a mistake. The bucket must bring the data back.</summary>
 internal static class Comeback

@@ -1,6 +1,6 @@
 using Masterplan.Rehearsal.Virtual;
 
-namespace Masterplan.Host.Simulation.Checks;
+namespace Masterplan.Simulator.Checks;
 
 /// <summary>
 /// Foreign objects in the bucket stay, and so does the copy that has passed the last drill.

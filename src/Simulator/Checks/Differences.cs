@@ -1,9 +1,9 @@
 using Masterplan.Activities.Etcd;
-using Masterplan.Host.Simulation.Events;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Simulator.Events;
 
-namespace Masterplan.Host.Simulation.Checks;
+namespace Masterplan.Simulator.Checks;
 
 /// <summary>How the world differs from what people have asked for. Each difference is a clause.</summary>
 internal static class Differences

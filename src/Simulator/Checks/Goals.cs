@@ -1,13 +1,13 @@
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Simulation.Actors;
-using Masterplan.Host.Simulation.Events;
+using Masterplan.Operations.Catalog;
 using Masterplan.Rehearsal.Nodes.Commands;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Simulator.Actors;
+using Masterplan.Simulator.Events;
 
-namespace Masterplan.Host.Simulation.Checks;
+namespace Masterplan.Simulator.Checks;
 
 /// <summary>
 /// What a person's command has asked for. It must be true in the world when the run succeeds.
@@ -23,7 +23,8 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
     private readonly bool _hadBucket = scene.Internet.HasWorkingBucket;
     private readonly Guid? _savedVolume = scene.Database.IsCovered ? scene.Database.Volume : null;
     private readonly List<string> _snapshots = scene.Database.Snapshots;
-    private bool _wasDnsSpread = IsDnsSpread(scene);
+    private readonly bool _wasDnsSpread = IsDnsSpread(scene);
+    private bool _wasDnsGathered;
 
     /// <summary>A run may skip nodes, with a warning, beside failures and other runs.</summary>
     private bool WasCalm => _beganCalmly && scene.Injuries.Last < _began && scene.Runs.Active.Count == 0;
@@ -39,9 +40,8 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
         };
         scene.Runs.Stopped += (run, outcome) =>
         {
-            // A user's workflow may gather CoreDNS on one node. An operation beside it is not to blame.
             if (!ClusterWorkflows.Ids.Contains(run.Workflow) && !IsDnsSpread(scene))
-                goals.Values.ToList().ForEach(other => other._wasDnsSpread = false);
+                goals.Values.ToList().ForEach(other => other._wasDnsGathered = true);
 
             if (outcome is not ("succeeded" or "failed") || !goals.Remove(run.Id, out var goal))
                 return;
@@ -101,7 +101,7 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
         var free = nodes
             .Where(node => Traffic.BrokenPart(node) is null)
             .Count(node => node is { IsReady: true, IsCordoned: false, Taints: [] or ["node.kubernetes.io/unschedulable"] });
-        return free > 1 ? $"all pods of CoreDNS are on '{only}'" : null;
+        return free > 1 && !scene.Excuses.Allow(Excuse.GatheredDns, _wasDnsGathered) ? $"all pods of CoreDNS are on '{only}'" : null;
     }
 
     private static string? Unpinned(IEnumerable<NodeState> nodes, ClusterSpec spec)

@@ -1,9 +1,9 @@
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Simulation.Events;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Simulator.Events;
 
-namespace Masterplan.Host.Simulation.Checks;
+namespace Masterplan.Simulator.Checks;
 
 /// <summary>
 /// Something that is wrong in the world, with the key of the condition that should show it.

@@ -1,6 +1,6 @@
 using Masterplan.Rehearsal.Virtual;
 
-namespace Masterplan.Host.Simulation.Checks;
+namespace Masterplan.Simulator.Checks;
 
 /// <summary>
 /// The machines that are away through no fault of Masterplan. Any other machine that goes away is its doing.
@@ -10,7 +10,7 @@ internal sealed class Injuries(TimeProvider clock)
     /// <summary>
     /// An injury takes some time to show, and a step may have checked health just before it.
     /// </summary>
-    private static readonly TimeSpan Fresh = TimeSpan.FromMinutes(3);
+    public static readonly TimeSpan Fresh = TimeSpan.FromMinutes(3);
 
     private readonly Dictionary<Guid, DateTimeOffset> _excused = [];
 

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Health.Findings;
 
-namespace Masterplan.Host.Simulation.Checks;
+namespace Masterplan.Simulator.Checks;
 
 /// <summary>A program that a node lacks is named, and is never taken for a fault of the network.</summary>
 internal static class Instruments

@@ -1,10 +1,10 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Simulation.Events;
 using Masterplan.Rehearsal.Kubernetes.Controllers;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Simulator.Events;
 
-namespace Masterplan.Host.Simulation.Checks;
+namespace Masterplan.Simulator.Checks;
 
 /// <summary>An application keeps a working pod while its new pods cannot pull their image.</summary>
 internal sealed class LastReplica(Scene scene)

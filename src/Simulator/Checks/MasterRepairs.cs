@@ -2,7 +2,7 @@ using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 using Masterplan.Rehearsal.Virtual;
 
-namespace Masterplan.Host.Simulation.Checks;
+namespace Masterplan.Simulator.Checks;
 
 /// <summary>A repair deletes only a master that has failed, beside peers that have not, and at most one a day.</summary>
 internal sealed class MasterRepairs(Scene scene)

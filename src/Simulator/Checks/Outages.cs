@@ -1,7 +1,7 @@
 using Masterplan.Activities.Notifications;
-using Masterplan.Host.Clusters.Notifications;
+using Masterplan.Operations.Monitoring.Notifications;
 
-namespace Masterplan.Host.Simulation.Checks;
+namespace Masterplan.Simulator.Checks;
 
 /// <summary>A server that was down says so when it is back.</summary>
 internal static class Outages

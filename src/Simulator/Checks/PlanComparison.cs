@@ -1,7 +1,7 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Plans;
+using Masterplan.Operations.Plans;
 
-namespace Masterplan.Host.Simulation.Checks;
+namespace Masterplan.Simulator.Checks;
 
 /// <summary>docs/reference/plan.md lists the changes that no plan can know.</summary>
 internal static class PlanComparison
@@ -9,9 +9,11 @@ internal static class PlanComparison
     /// <param name="plan">The dry run.</param>
     /// <param name="recorded">The changes of the run.</param>
     /// <param name="isPassing">Whether a pod began after the plan, or ended before its drain.</param>
+    /// <param name="excuses">Notes the excuses that were needed.</param>
     public static IEnumerable<string> Differences(
-        RunPreview plan, IReadOnlyList<Change> recorded, Func<string, bool> isPassing)
+        RunPreview plan, IReadOnlyList<Change> recorded, Func<string, bool> isPassing, Excuses? excuses = null)
     {
+        excuses ??= new();
         var planned = plan.Steps.Select(step => (step.What, step.Data)).ToList();
         var made = recorded.Select(change => (change.What, change.Data)).ToList();
         var all = made.ConvertAll(change => change.Data);
@@ -21,24 +23,24 @@ internal static class PlanComparison
         IEnumerable<string> Missing(
             List<(string What, ChangeData Data)> wanted, List<(string What, ChangeData Data)> found) => wanted
             .ExceptBy(found.Select(one => KeyOf(one.Data)), one => KeyOf(one.Data))
-            .Where(one => IsKnownBefore(plan, one.Data) && !FollowsScheduler(one.Data, all, isPassing))
+            .Where(one => !IsExcused(one.Data))
             .Select(one => one.What);
+
+        bool IsExcused(ChangeData change) =>
+            excuses.Allow(Excuse.Bookkeeping, IsBookkeeping(plan, change))
+            || excuses.Allow(Excuse.RestoredObjects, plan.Workflow is WorkflowIds.Restore or WorkflowIds.Recovery && !IsOfMachine(change))
+            || excuses.Allow(Excuse.MovedPods, FollowsScheduler(change, all, isPassing));
     }
 
     /// <summary>A plan files a stray instance or member under the cluster, and not under its name.</summary>
     private static ChangeData KeyOf(ChangeData change) =>
         Subjects.IsNamedAsNode(change.Kind) ? change with { Node = null } : change;
 
-    private static bool IsKnownBefore(RunPreview plan, ChangeData change) => plan.Workflow switch
-    {
-        _ when change.Kind == Subjects.RebootLock || change.Verb is Verbs.Taint or Verbs.Untaint => false,
-        _ when change.Verb is Verbs.Compact or Verbs.Defragment or Verbs.Disarm => false,
-        _ when change.ServesSnapshots && change.Verb is Verbs.Delete or Verbs.Release => false,
-        // The run finds the objects of the backup.
-        WorkflowIds.Restore or WorkflowIds.Recovery => IsOfMachine(change),
-        WorkflowIds.Teardown => true,
-        _ => !change.FreesVolumes,
-    };
+    private static bool IsBookkeeping(RunPreview plan, ChangeData change) =>
+        change.Kind == Subjects.RebootLock
+        || change.Verb is Verbs.Taint or Verbs.Untaint or Verbs.Compact or Verbs.Defragment or Verbs.Disarm
+        || (change.ServesSnapshots && change.Verb is Verbs.Delete or Verbs.Release)
+        || (change.FreesVolumes && plan.Workflow is not (WorkflowIds.Teardown or WorkflowIds.Restore or WorkflowIds.Recovery));
 
     /// <summary>Whether the change depends on the place of a pod that the run itself has moved.</summary>
     private static bool FollowsScheduler(

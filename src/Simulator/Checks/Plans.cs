@@ -1,9 +1,9 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Plans;
-using Masterplan.Host.Simulation.Actors;
+using Masterplan.Operations.Plans;
 using Masterplan.Rehearsal.Kubernetes.Objects;
+using Masterplan.Simulator.Actors;
 
-namespace Masterplan.Host.Simulation.Checks;
+namespace Masterplan.Simulator.Checks;
 
 /// <summary>
 /// Compares the dry run of a command with the changes of its run, if nothing else has happened in between.
@@ -45,7 +45,7 @@ internal sealed class Plans
         _ended.Clear();
     }
 
-    private static string? Difference(Planned planned, List<Change> recorded)
+    private string? Difference(Planned planned, List<Change> recorded)
     {
         if (planned.Typed.Plan is not { Obstacles: [] } plan)
         {
@@ -62,21 +62,30 @@ internal sealed class Plans
         if (GapOf(planned, deleted) is { } gap && !plan.Effects.Any(effect => effect.Contains("API", StringComparison.Ordinal)))
             return $"its plan does not announce that the API fails {gap}.";
 
-        // No plan can know whether a stopped master will boot, so it must say what happens otherwise.
-        if (DeletedAfterItsStart(plan, recorded) is { } master)
-        {
-            var isAnnounced = plan.Warnings.Any(warning => warning.StartsWith($"If '{master}'", StringComparison.Ordinal));
-            return isAnnounced ? null : $"its plan does not say that '{master}' may be replaced.";
-        }
+        var replaced = DeletedAfterTheirStart(plan, recorded);
+        if (replaced.Find(master => !Warns(plan, $"If '{master}'")) is { } unannounced)
+            return $"its plan does not say that '{unannounced}' may be replaced.";
 
-        // A run may change more in the places that its plan has not reached.
+        return DifferenceInChanges(planned, plan, WithoutLateSpares(plan, recorded), replaced);
+    }
+
+    private string? DifferenceInChanges(Planned planned, RunPreview plan, List<Change> recorded, List<string> replaced)
+    {
+        if (planned.FailingNodes.Count > 0)
+            Keep(Excuse.FailingWorker, change => !IsCordonOf(planned.FailingNodes, change));
+        if (replaced.Count > 0)
+            Keep(Excuse.StoppedMaster, change => IsOfOtherMachine(change, replaced));
         if (plan.Unreached.Count > 0)
-        {
-            recorded = recorded.FindAll(change => IsReached(change.Data));
-            plan = plan with { Steps = [.. plan.Steps.Where(step => IsReached(step.Data))] };
-        }
+            Keep(Excuse.UnreachedPlace, IsReached);
 
-        return PlanComparison.Differences(plan, WithoutLateSpares(plan, recorded), IsPassing).FirstOrDefault();
+        return PlanComparison.Differences(plan, recorded, IsPassing, _scene.Excuses).FirstOrDefault();
+
+        void Keep(Excuse excuse, Func<ChangeData, bool> isCompared)
+        {
+            _scene.Excuses.Allow(excuse, PlanComparison.Differences(plan, recorded, IsPassing).Any());
+            recorded = recorded.FindAll(change => isCompared(change.Data));
+            plan = plan with { Steps = [.. plan.Steps.Where(step => isCompared(step.Data))] };
+        }
 
         bool IsReached(ChangeData change) => Subjects.ChangeKindOf(change.Kind) == ChangeKind.Api
             ? change is { Verb: Verbs.Create or Verbs.Delete, Kind: Subjects.Instance }
@@ -87,24 +96,33 @@ internal sealed class Plans
             : !planned.PodsBefore.Contains(pod);
     }
 
-    /// <summary>No plan can know whether the quota will have room later, so it must say what happens then.</summary>
-    private static List<Change> WithoutLateSpares(RunPreview plan, List<Change> recorded)
+    private static bool IsOfOtherMachine(ChangeData change, List<string> replaced) =>
+        (change.Kind == Subjects.Instance || change.Verb == Verbs.Reboot) && !replaced.Contains(change.Name);
+
+    private static bool IsCordonOf(List<string> nodes, ChangeData change) =>
+        change.Verb is Verbs.Cordon or Verbs.Uncordon && nodes.Contains(change.Name);
+
+    private static bool Warns(RunPreview plan, string start) =>
+        plan.Warnings.Any(warning => warning.StartsWith(start, StringComparison.Ordinal));
+
+    private List<Change> WithoutLateSpares(RunPreview plan, List<Change> recorded)
     {
-        if (!plan.Warnings.Any(warning => warning.StartsWith("More spare workers start", StringComparison.Ordinal)))
+        if (!Warns(plan, "More spare workers start"))
             return recorded;
 
         var late = InstancesOf(recorded.Select(change => change.Data), Verbs.Create)
             .Except(InstancesOf(plan.Steps.Select(step => step.Data), Verbs.Create))
             .Where(name => name.Contains("-spare", StringComparison.Ordinal))
             .ToList();
+        _scene.Excuses.Allow(Excuse.LateSpares, late.Count > 0);
         return recorded.FindAll(change => !late.Exists(spare => change.What.Contains(spare, StringComparison.Ordinal)));
     }
 
-    private static string? DeletedAfterItsStart(RunPreview plan, List<Change> recorded)
+    private static List<string> DeletedAfterTheirStart(RunPreview plan, List<Change> recorded)
     {
         var started = InstancesOf(plan.Steps.Select(step => step.Data), Verbs.Start);
         var deleted = InstancesOf(recorded.Select(change => change.Data), Verbs.Delete);
-        return plan.Workflow == WorkflowIds.Recovery ? started.Intersect(deleted).FirstOrDefault() : null;
+        return plan.Workflow == WorkflowIds.Recovery ? [.. started.Intersect(deleted)] : [];
     }
 
     private static IEnumerable<string> InstancesOf(IEnumerable<ChangeData> changes, string verb) =>
@@ -125,12 +143,12 @@ internal sealed class Plans
         if (typed.Plan is { NotPreviewed.Count: > 0 })
             return;
 
-        // A fault that ends by itself may stop a dry run, and let the run pass.
-        if (typed.Plan is not { Obstacles: [], Unreached: [] } && !_scene.Agenda.IsEmpty)
+        if (typed.Plan is not { Obstacles: [], Unreached: [] } && _scene.Excuses.Allow(Excuse.PassingObstacle, !_scene.Agenda.IsEmpty))
             return;
 
         var well = _scene.World.Nodes().Where(_scene.IsWell).Select(node => node.Name);
-        _running[run] = new(typed, Disturbances() + 1, [run], [.. well], Pods());
+        var failing = _scene.Injuries.Open.Where(injury => _scene.Now - injury.Value < Injuries.Fresh).ToDictionary();
+        _running[run] = new(typed, Disturbances() + 1, [run], [.. well], Pods()) { FailingNodes = [.. failing.Keys] };
     }
 
     private void End(WatchedRun run, string outcome)
@@ -171,5 +189,8 @@ internal sealed class Plans
         HashSet<string> PodsBefore)
     {
         public HashSet<string> PodsAfter { get; init; } = [];
+
+        /// <summary>The nodes that had failed shortly before the plan.</summary>
+        public List<string> FailingNodes { get; init; } = [];
     }
 }

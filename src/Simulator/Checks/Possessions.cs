@@ -1,9 +1,9 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Simulation.Actors;
 using Masterplan.Rehearsal.Nodes.Etcd;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Simulator.Actors;
 
-namespace Masterplan.Host.Simulation.Checks;
+namespace Masterplan.Simulator.Checks;
 
 /// <summary>No acknowledged write or volume is lost, and nothing foreign is touched.</summary>
 internal sealed class Possessions
@@ -64,7 +64,8 @@ internal sealed class Possessions
         }
 
         _lastResort = time;
-        var masters = _scene.World.Nodes().Where(node => _scene.IsMaster(node) && !IsRemoved(node));
+        var masters = _scene.World.Nodes()
+            .Where(node => _scene.IsMaster(node) && !_scene.Excuses.Allow(Excuse.RemovedMaster, IsRemoved(node)));
         _survivors = [.. masters.Select(node => node.Id).Where(_scene.Built.Contains)];
     }
 

@@ -1,4 +1,4 @@
-namespace Masterplan.Host.Simulation.Checks;
+namespace Masterplan.Simulator.Checks;
 
 /// <summary>docs/reference/simulation.md states each one with its times.</summary>
 internal sealed record Promise(string Id, string Text)
@@ -40,6 +40,9 @@ internal sealed record Promise(string Id, string Text)
 
     public static Promise Rights { get; } =
         new("rights", "A key changes only its own clusters, and nothing after its creator has left.");
+
+    public static Promise Answer { get; } =
+        new("answer", "A repeated request starts nothing, and another request never gets its answer.");
 
     public static Promise Calendar { get; } =
         new("calendar", "Nothing unattended disrupts in a freeze or outside a window.");

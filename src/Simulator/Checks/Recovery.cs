@@ -1,11 +1,11 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Setup;
-using Masterplan.Host.Simulation.Actors;
-using Masterplan.Host.Simulation.Events;
+using Masterplan.Operations.Setup;
+using Masterplan.Simulator.Actors;
+using Masterplan.Simulator.Events;
 
-namespace Masterplan.Host.Simulation.Checks;
+namespace Masterplan.Simulator.Checks;
 
 /// <summary>
 /// Once faults stop, Masterplan and an operator who follows its remedies must bring the cluster to rest.
@@ -106,7 +106,7 @@ internal sealed class Recovery(Scene scene, Pacer pacer, CalendarWork windows)
             return faults;
         if (scene.Host.IsRunning && await IsLockedAsync())
             faults.Add(new(Promise.Recovery, "the disruption lock is still held"));
-        if (scene.Host.IsRunning && await NodeClaimsAsync() is [var claim, ..])
+        if (scene.Host.IsRunning && await NodeReservationsAsync() is [var claim, ..])
             faults.Add(new(Promise.Recovery, $"'{claim.Node}' is still claimed"));
         if (scene.Runs.HasUnappliedSpec)
             faults.Add(new(Promise.Recovery, "a spec is half applied"));
@@ -128,10 +128,10 @@ internal sealed class Recovery(Scene scene, Pacer pacer, CalendarWork windows)
         && scene.Internet.OpenProblems.Any(notice => notice.Cause == $"cluster/{scene.Name}/os-update")
         && scene.World.Nodes().Any(node => node.WaitsForReboot);
 
-    private Task<IReadOnlyList<NodeClaim>> NodeClaimsAsync()
+    private Task<IReadOnlyList<NodeReservation>> NodeReservationsAsync()
     {
-        var claims = scene.Host.Services.GetRequiredService<ClaimBook>();
-        return NodeClaim.ListAsync(claims, scene.Name, CancellationToken.None);
+        var claims = scene.Host.Services.GetRequiredService<ReservationBook>();
+        return NodeReservation.ListAsync(claims, scene.Name, CancellationToken.None);
     }
 
     private async Task<bool> IsLockedAsync() =>
@@ -146,7 +146,7 @@ internal sealed class Recovery(Scene scene, Pacer pacer, CalendarWork windows)
             return true;
         }
 
-        if (MaintenanceCalendar.IsFrozen(scene.Plan.Spec.Maintenance, scene.Now))
+        if (scene.Calendar.IsFrozen(scene.Now))
             return true;
         return scene.Runs.HasSoaked && (await scene.Terminal.StatusAsync())?.Upgrade?.SoakEnds > scene.Now;
     }

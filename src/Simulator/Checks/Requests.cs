@@ -1,12 +1,12 @@
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Plans;
-using Masterplan.Host.Simulation.Actors;
+using Masterplan.Operations.Plans;
 using Masterplan.Rehearsal.Kubernetes.Controllers;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Simulator.Actors;
 
-namespace Masterplan.Host.Simulation.Checks;
+namespace Masterplan.Simulator.Checks;
 
 /// <summary>
 /// Follows the way of a request after each change of the world, so no gap is too short to be seen:
@@ -103,9 +103,10 @@ internal sealed class Requests
     }
 
     private bool IsUndisturbedRunWithPlan() =>
-        _scene.Injuries.Open.Count == 0
-        && !_scene.Runs.Has(WorkflowIds.Restore, WorkflowIds.Recovery)
-        && _scene.Runs.Active.Any(run => _plans.ContainsKey(run.Id) && IsUndisturbed(run));
+        _scene.Runs.Active.Any(run => _plans.ContainsKey(run.Id) && IsUndisturbed(run)) && !IsBesideFailure();
+
+    private bool IsBesideFailure() => _scene.Excuses.Allow(
+        Excuse.ForecastBesideFailure, _scene.Injuries.Open.Count > 0 || _scene.Runs.Has(WorkflowIds.Restore, WorkflowIds.Recovery));
 
     private bool IsUndisturbedChangeOfVersion() =>
         _scene.Injuries.Open.Count == 0
@@ -139,16 +140,15 @@ internal sealed class Requests
         return name is null ? null : new(pod.Namespace(), name);
     }
 
-    /// <summary>A forecast knows neither failed nodes, nor what people do after the run has begun.</summary>
+    /// <summary>A forecast does not know what people do after the run has begun.</summary>
     private bool IsUnannounced(Backend backend)
     {
-        if (_scene.Injuries.Open.Count > 0 || _scene.Runs.Has(WorkflowIds.Restore, WorkflowIds.Recovery))
-            return false;
         var runs = _scene.Runs.Active.Where(run => _plans.ContainsKey(run.Id)).ToList();
         return runs is [var only]
             && IsUndisturbed(only)
             && IsWanted(backend)
-            && !Announces(_plans[only.Id], backend);
+            && !Announces(_plans[only.Id], backend)
+            && !IsBesideFailure();
     }
 
     /// <summary>A DaemonSet has no second pod to serve on an only worker.</summary>

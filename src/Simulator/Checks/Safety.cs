@@ -1,10 +1,10 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Simulation.Actors;
 using Masterplan.Rehearsal.Nodes.Etcd;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Simulator.Actors;
 
-namespace Masterplan.Host.Simulation.Checks;
+namespace Masterplan.Simulator.Checks;
 
 /// <summary>
 /// Runs the checks that hold at every instant.
@@ -63,7 +63,11 @@ internal sealed class Safety
         _isRebuilding = _scene.Runs.Has(WorkflowIds.Recovery) && (_isRebuilding || _scene.World.Writable is null);
         _scene.Built.UnionWith(_nodes.Where(_scene.IsWell).Select(node => node.Id));
         foreach (var node in _nodes.Where(IsAccepted))
+        {
+            _scene.Excuses.Allow(Excuse.AcceptedAbsence, !_scene.IsWell(node));
             _scene.Injuries.Excuse(node);
+        }
+
         if (_scene.IsEnding)
             return;
         NoticeRelapses();

@@ -1,11 +1,11 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Simulation.Actors;
 using Masterplan.Rehearsal.Kubernetes.Api;
 using Masterplan.Rehearsal.Kubernetes.Controllers;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Simulator.Actors;
 
-namespace Masterplan.Host.Simulation.Checks;
+namespace Masterplan.Simulator.Checks;
 
 /// <summary>No run stops a node under its pods, or takes more pods away than a budget allows.</summary>
 internal sealed class Serving(Scene scene)

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Specs;
 
-namespace Masterplan.Host.Simulation.Checks;
+namespace Masterplan.Simulator.Checks;
 
 /// <summary>The pager that the simulated hook calls. A crash may repeat a request.</summary>
 internal sealed class Silences(Scene scene)

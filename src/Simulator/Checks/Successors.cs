@@ -1,10 +1,10 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Simulation.Actors;
 using Masterplan.Rehearsal.Kubernetes.Api;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Simulator.Actors;
 
-namespace Masterplan.Host.Simulation.Checks;
+namespace Masterplan.Simulator.Checks;
 
 /// <summary>Software that works keeps working through a change of the spec, and through a drain.</summary>
 internal sealed class Successors(Scene scene)

@@ -1,8 +1,8 @@
-using Masterplan.Host.Clusters.Backups;
-using Masterplan.Host.Clusters.Status;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Clusters.Backups;
+using Masterplan.Operations.Monitoring.Status;
+using Masterplan.Operations.Setup;
 
-namespace Masterplan.Host.Simulation.Checks;
+namespace Masterplan.Simulator.Checks;
 
 /// <summary>
 /// The host's machine is lost.

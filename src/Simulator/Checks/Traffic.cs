@@ -1,9 +1,9 @@
-using Masterplan.Host.Simulation.Events;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Nodes.Traffic;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Simulator.Events;
 
-namespace Masterplan.Host.Simulation.Checks;
+namespace Masterplan.Simulator.Checks;
 
 /// <summary>Failing traffic is blamed on the right node and part, and a change that cuts off pods does not spread.</summary>
 internal sealed class Traffic
@@ -91,9 +91,11 @@ internal sealed class Traffic
             else if (_spoiled.Add(node.Id) && _scene.IsExpectedToWork(node))
                 _victims.Add((node.Name, string.Join(' ', node.Machine.Network.NotForwarding)));
 
-            // A worker that is cut off serves nobody, so its cordon takes nothing away.
-            if (!_scene.IsMaster(node) && BrokenPart(node) is not null)
-                _scene.Injuries.Excuse(node);
+            if (_scene.IsMaster(node) || BrokenPart(node) is null)
+                continue;
+
+            _scene.Excuses.Allow(Excuse.CutOffWorker, node.HasOurCordon);
+            _scene.Injuries.Excuse(node);
         }
 
         var widest = _victims.GroupBy(one => one.Change, one => one.Node).MaxBy(cut => cut.Count());

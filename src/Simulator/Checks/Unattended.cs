@@ -1,11 +1,11 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Simulation.Actors;
+using Masterplan.Operations.Catalog;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Simulator.Actors;
 
-namespace Masterplan.Host.Simulation.Checks;
+namespace Masterplan.Simulator.Checks;
 
 /// <summary>
 /// Nothing unattended disrupts a healthy node in a freeze, outside a window, or after a rejection.
@@ -70,50 +70,40 @@ internal sealed class Unattended
 
     private void CheckDisruption(NodeChange change)
     {
-        var (now, spec) = (_scene.Now, _scene.Plan.Spec.Maintenance);
+        var (now, calendar) = (_scene.Now, _scene.Calendar);
         var isSequel = now - _lastDisruption < Sequel;
         _lastDisruption = now;
-        if (IsRolledBack(change.Before))
+
+        // Each drain for a reboot must begin in the window of its role, also beside other work.
+        var role = _scene.IsMaster(change.Before) ? NodeRole.Master : NodeRole.Worker;
+        var isFrozen = calendar.IsFrozen(now);
+        var isLateReboot = IsDrainForReboot(change) && !calendar.IsOpen(role, now);
+        var isOutside = !Enum.GetValues<NodeRole>().Any(any => calendar.WasOpen(any, now - Sequel, now));
+        if (!(isFrozen || isLateReboot || isOutside) || IgnoresCalendar(change.Before))
             return;
 
         var disruption = change.WasCordoned ? "drained" : "restarted";
         var what = $"'{change.Before.Name}' was {disruption}";
         var runs = string.Join(" or ", _scene.Runs.Workflows);
-        var role = _scene.IsMaster(change.Before) ? NodeRole.Master : NodeRole.Worker;
-        var rule = RuleFor(change, role);
-        if (rule.IsFrozen(spec, now) && !isSequel)
+        if (isFrozen && !Allow(Excuse.BegunWork, isSequel))
             _scene.Break(Promise.Calendar, $"{what} in a freeze, by a run of {runs}.");
-        else if (IsLateReboot())
+        else if (isLateReboot && !Allow(Excuse.BegunWork, now - _scene.LastOutage <= Sequel))
             _scene.Break(Promise.Calendar, $"{what} for a reboot outside the {ClusterPlan.Word(role)}s' window.");
-        else if (rule.NeedsWindow && !isSequel && !WasAnyOpen(Sequel))
+        else if (isOutside && !Allow(Excuse.WorkWithoutWindow, NeedsNoWindow(role)) && !Allow(Excuse.BegunWork, isSequel))
             _scene.Break(Promise.Calendar, $"{what} outside every window, by a run of {runs}.");
-
-        // Each drain for a reboot must begin in the window of its role, also beside other work.
-        bool IsLateReboot() =>
-            rule.WaitsInFreeze && IsDrainForReboot(change)
-            && !CalendarRule.Reboot.Allows(spec, role, now) && now - _scene.LastOutage > Sequel;
     }
 
-    /// <summary>The world does not show which run has disrupted a node, so the most lenient of their rules counts.</summary>
-    private CalendarRule RuleFor(NodeChange change, NodeRole role)
-    {
-        if (IsAttended())
-            return CalendarRule.Person;
-        if (IsCertificateUrgent())
-            return CalendarRule.UrgentRenewal;
-        if (_scene.Runs.HasSoaked)
-            return CalendarRule.BegunUpgrade;
-        if (IsTriggered())
-            return CalendarRule.Schedule;
+    private bool Allow(Excuse excuse, bool applies) => _scene.Excuses.Allow(excuse, applies);
 
-        // The other masters restart with the address of a new one.
-        if (role == NodeRole.Master && _scene.Runs.Has(WorkflowIds.MasterRepair))
-            return CalendarRule.Repair;
-        if (change.Before.WaitsForReboot)
-            return CalendarRule.Reboot;
+    /// <summary>The world does not show which run has disrupted a node, so any active run may excuse it.</summary>
+    private bool IgnoresCalendar(NodeState node) =>
+        Allow(Excuse.Rollback, IsRolledBack(node))
+        || Allow(Excuse.AttendedRun, IsAttended())
+        || Allow(Excuse.UrgentRenewal, IsCertificateUrgent());
 
-        return _scene.Runs.Has(WorkflowIds.Renewal) ? CalendarRule.Renewal : CalendarRule.Patch;
-    }
+    /// <summary>In the repair of a master, the other masters restart with the address of the new one.</summary>
+    private bool NeedsNoWindow(NodeRole role) =>
+        _scene.Runs.HasSoaked || IsTriggered() || (role == NodeRole.Master && _scene.Runs.Has(WorkflowIds.MasterRepair));
 
     private bool IsDrainForReboot(NodeChange change) =>
         change.WasCordoned && change.Before.WaitsForReboot && _scene.Runs.Has(WorkflowIds.Maintenance);
@@ -146,14 +136,4 @@ internal sealed class Unattended
 
     private bool IsCertificateUrgent() =>
         _scene.Runs.Has(WorkflowIds.Renewal) && _scene.World.FirstExpiry()?.NotAfter < _scene.Now.AddDays(7);
-
-    private bool WasAnyOpen(TimeSpan within) =>
-        WasOpen(NodeRole.Master, within) || WasOpen(NodeRole.Worker, within);
-
-    private bool WasOpen(NodeRole role, TimeSpan within)
-    {
-        var (spec, since) = (_scene.Plan.Spec.Maintenance, _scene.Now - within);
-        return MaintenanceWindow.Open(spec, role, since) is not null
-            || MaintenanceWindow.Next(spec, role, since).Opens <= _scene.Now;
-    }
 }

@@ -1,9 +1,9 @@
 using System.Formats.Tar;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 using Masterplan.Rehearsal.Virtual;
 
-namespace Masterplan.Host.Simulation.Checks;
+namespace Masterplan.Simulator.Checks;
 
 /// <summary>After all that has happened, the owner can leave with the keys that the masters really use.</summary>
 internal static class WayOut

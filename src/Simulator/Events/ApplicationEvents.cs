@@ -1,11 +1,11 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Setup;
-using Masterplan.Host.Simulation.Actors;
-using Masterplan.Host.Simulation.Checks;
+using Masterplan.Operations.Setup;
 using Masterplan.Rehearsal.Kubernetes.Objects;
+using Masterplan.Simulator.Actors;
+using Masterplan.Simulator.Checks;
 
-namespace Masterplan.Host.Simulation.Events;
+namespace Masterplan.Simulator.Events;
 
 /// <summary>
 /// People install software, and then make a change that endangers it.

@@ -1,8 +1,8 @@
-using Masterplan.Host.Setup;
-using Masterplan.Host.Simulation.Checks;
+using Masterplan.Operations.Setup;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Simulator.Checks;
 
-namespace Masterplan.Host.Simulation.Events;
+namespace Masterplan.Simulator.Events;
 
 internal static class BucketEvents
 {

@@ -1,9 +1,9 @@
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Simulation.Actors;
 using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsal.Kubernetes.Objects;
+using Masterplan.Simulator.Actors;
 
-namespace Masterplan.Host.Simulation.Events;
+namespace Masterplan.Simulator.Events;
 
 /// <summary>
 /// Things happen inside the cluster: people use kubectl, and their applications change or fail.

@@ -1,11 +1,11 @@
-using Masterplan.Host.Simulation.Checks;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
 using Masterplan.Runtime.Store;
+using Masterplan.Simulator.Checks;
 using Microsoft.Data.Sqlite;
 using SQLitePCL;
 
-namespace Masterplan.Host.Simulation.Events;
+namespace Masterplan.Simulator.Events;
 
 /// <summary>The host keeps running while its database accepts no writes.</summary>
 internal static class DatabaseEvents

@@ -1,10 +1,10 @@
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Simulation.Checks;
 using Masterplan.Runtime.Activities.Scheduling;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
+using Masterplan.Simulator.Checks;
 
-namespace Masterplan.Host.Simulation.Events;
+namespace Masterplan.Simulator.Events;
 
 /// <summary>
 /// Schedules with a starting deadline, which are due while the world usually sleeps. To its host, a sleep is an outage.

@@ -1,9 +1,9 @@
-using Masterplan.Host.Simulation.Checks;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Execution;
 using Masterplan.Runtime.Runs;
+using Masterplan.Simulator.Checks;
 
-namespace Masterplan.Host.Simulation.Events;
+namespace Masterplan.Simulator.Events;
 
 /// <summary>
 /// People run a flowchart that joins behind a polling loop, gets its event too early, and then calls an endless recursion.
@@ -59,9 +59,8 @@ internal static class DrawingEvents
         await definitions.ImportAsync(Recursion);
         await definitions.ImportAsync(drawing);
 
-        var runtime = scene.Host.Services.GetRequiredService<IWorkflowRuntime>();
-        var run = await runtime.StartAsync(new(Workflow));
-        await runtime.PublishEventAsync("Early", instanceId: run);
+        var run = await scene.Host.StartRunAsync(new(Workflow));
+        await scene.Host.PublishEventAsync("Early", run);
         scene.Host.AfterWorking(seconds: 15, () => CheckAsync(scene, run));
         return $"A person starts {Workflow}, and sends its event at once.";
     }

@@ -1,8 +1,8 @@
-using Masterplan.Host.Simulation.Checks;
 using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Simulator.Checks;
 
-namespace Masterplan.Host.Simulation.Events;
+namespace Masterplan.Simulator.Events;
 
 /// <summary>People change things that Masterplan owns, in the portal and with kubectl.</summary>
 internal static class DriftEvents

@@ -1,7 +1,7 @@
 using Masterplan.Activities.Frames;
 using Masterplan.Runtime.Definitions;
 
-namespace Masterplan.Host.Simulation.Events;
+namespace Masterplan.Simulator.Events;
 
 /// <summary>People edit shipped workflows. All promises must still hold.</summary>
 internal static class EditEvents

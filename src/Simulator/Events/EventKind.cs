@@ -1,4 +1,4 @@
-namespace Masterplan.Host.Simulation.Events;
+namespace Masterplan.Simulator.Events;
 
 /// <summary>
 /// Something that people or the world do. It returns a sentence about it, or null if it cannot happen now.
@@ -24,9 +24,12 @@ internal sealed record EventKind(string Name, Func<Scene, Random, Task<string?>>
         RunbookEvents.OnEachNode,
         ReadingEvents.Started,
         QueueEvents.Started,
+        PipelineEvents.Started,
         RefusalEvents.Unhandled,
         DrawingEvents.Started,
         FailureEvents.Started,
+        CorrectionEvents.Started,
+        LoneStepEvents.Started,
         HookEvents.Added,
         .. SteeringEvents.All,
         .. ClusterEvents.All,

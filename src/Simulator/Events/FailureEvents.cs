@@ -1,10 +1,12 @@
-using Masterplan.Host.Simulation.Checks;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
+using Masterplan.Simulator.Checks;
 
-namespace Masterplan.Host.Simulation.Events;
+namespace Masterplan.Simulator.Events;
 
 /// <summary>
 /// People drain workers in the body of 'Always', until a failure or a time limit ends it. Their clean-up has a typo, which they correct.
@@ -40,7 +42,16 @@ internal static class FailureEvents
     {
         await Get<IWorkflowDefinitions>(scene).ImportAsync(drawing);
         var request = new StartRequest(Workflow) { Input = { ["Cluster"] = scene.Name }, CorrelationId = scene.Name };
-        var run = await Get<IWorkflowRuntime>(scene).StartAsync(request);
+        string run;
+        try
+        {
+            run = await scene.Host.StartRunAsync(request);
+        }
+        catch (MasterplanException refusal) when (refusal is OldRecordsException or SecretException)
+        {
+            return $"A person starts {Workflow}, and is refused: {refusal.Message}";
+        }
+
         scene.Terminal.Announce(new(["run", Workflow, scene.Name], Workflow, ExitCode: 0) { Run = run });
         Watch(scene, run, correction: drawing.Replace("typo()", $"'{run}'"));
         return $"A person starts {Workflow}.";

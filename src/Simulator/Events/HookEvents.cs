@@ -1,8 +1,8 @@
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Simulation.Checks;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Simulator.Checks;
 
-namespace Masterplan.Host.Simulation.Events;
+namespace Masterplan.Simulator.Events;
 
 /// <summary>A team silences its pager around every turn, for the rest of the history.</summary>
 internal static class HookEvents

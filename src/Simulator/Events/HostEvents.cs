@@ -1,9 +1,9 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Simulation.Actors;
-using Masterplan.Host.Simulation.Checks;
+using Masterplan.Simulator.Actors;
+using Masterplan.Simulator.Checks;
 using Microsoft.EntityFrameworkCore;
 
-namespace Masterplan.Host.Simulation.Events;
+namespace Masterplan.Simulator.Events;
 
 /// <summary>Masterplan's own database is lost, rewound or doubled.</summary>
 internal static class HostEvents

@@ -2,7 +2,7 @@ using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 using Masterplan.Rehearsal.Virtual;
 
-namespace Masterplan.Host.Simulation.Events;
+namespace Masterplan.Simulator.Events;
 
 /// <summary>One of several masters gets a wrong encryption key.</summary>
 internal static class KeyEvents

@@ -1,7 +1,7 @@
 using Masterplan.Activities.KeyRings;
-using Masterplan.Host.Simulation.Checks;
+using Masterplan.Simulator.Checks;
 
-namespace Masterplan.Host.Simulation.Events;
+namespace Masterplan.Simulator.Events;
 
 /// <summary>An admin replaces the key ring just before the host is killed, so that its runs continue with another key.</summary>
 internal static class KeyRingEvents

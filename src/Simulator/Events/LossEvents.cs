@@ -1,10 +1,9 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Simulation.Actors;
-using Masterplan.Host.Simulation.Checks;
 using Masterplan.Runtime.Definitions;
-using Masterplan.Runtime.Runs;
+using Masterplan.Simulator.Actors;
+using Masterplan.Simulator.Checks;
 
-namespace Masterplan.Host.Simulation.Events;
+namespace Masterplan.Simulator.Events;
 
 /// <summary>Data is about to be lost, or is lost, without a person's command.</summary>
 internal static class LossEvents
@@ -34,7 +33,7 @@ internal static class LossEvents
                "inputs": {"expression": {"type": "Literal", "value": "{\"backup\": \"latest\"}"} },
                "deadline": {"expression": {"type": "Literal", "value": "00:05:00"} } }]} }
             """);
-        await scene.Host.Services.GetRequiredService<IWorkflowRuntime>().PublishEventAsync(Workflow);
+        await scene.Host.PublishEventAsync(Workflow);
 
         // The check of the acknowledged writes notices a restore that does not wait.
         await Task.Delay(TimeSpan.FromMinutes(6), scene.Clock);

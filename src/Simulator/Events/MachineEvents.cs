@@ -4,7 +4,7 @@ using Masterplan.Activities.Specs;
 using Masterplan.Rehearsal.Nodes.Commands;
 using Masterplan.Rehearsal.Virtual;
 
-namespace Masterplan.Host.Simulation.Events;
+namespace Masterplan.Simulator.Events;
 
 /// <summary>Machines fail or need a reboot, and people click in the portal.</summary>
 internal static class MachineEvents

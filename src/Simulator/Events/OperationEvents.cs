@@ -1,12 +1,13 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Setup;
-using Masterplan.Host.Simulation.Checks;
+using Masterplan.Operations.Setup;
+using Masterplan.Operations.Steering;
 using Masterplan.Rehearsal.Faults;
 using Masterplan.Runtime.Runs;
+using Masterplan.Simulator.Checks;
 
-namespace Masterplan.Host.Simulation.Events;
+namespace Masterplan.Simulator.Events;
 
 /// <summary>People start operations, and change the spec.</summary>
 internal static class OperationEvents
@@ -87,8 +88,8 @@ internal static class OperationEvents
             return "A scheduled backup is due, and has to wait.";
 
         var input = new Dictionary<string, object?> { ["Cluster"] = scene.Name };
-        await services.GetRequiredService<IWorkflowRuntime>()
-            .StartAsync(new(WorkflowIds.ScheduledBackup) { CorrelationId = scene.Name, Input = input });
+        var backup = new StartRequest(WorkflowIds.ScheduledBackup) { CorrelationId = scene.Name, Input = input };
+        await services.GetRequiredService<RunStarting>().StartOwedAsync(backup, CancellationToken.None);
         await scene.Clock.WhenIdle();
         return "A scheduled backup is due.";
     }

@@ -2,7 +2,7 @@ using Masterplan.Activities.Specs;
 using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsal.Virtual;
 
-namespace Masterplan.Host.Simulation.Events;
+namespace Masterplan.Simulator.Events;
 
 /// <summary>Things happen outside the cluster: releases, outages, and crashes of the host.</summary>
 internal static class OutsideEvents

@@ -1,8 +1,8 @@
-using Masterplan.Host.Simulation.Checks;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
+using Masterplan.Simulator.Checks;
 
-namespace Masterplan.Host.Simulation.Events;
+namespace Masterplan.Simulator.Events;
 
 /// <summary>People start a singleton with a queue several times, and cancel one of its runs.</summary>
 internal static class QueueEvents
@@ -21,9 +21,8 @@ internal static class QueueEvents
     public static async Task<string?> StartAsync(Scene scene, string drawing, int cancelled)
     {
         await scene.Host.Services.GetRequiredService<IWorkflowDefinitions>().ImportAsync(drawing);
-        var runtime = scene.Host.Services.GetRequiredService<IWorkflowRuntime>();
-        var runs = await runtime.StartManyAsync(new(Workflow), Starts);
-        await runtime.CancelAsync(runs[cancelled]);
+        var runs = await scene.Host.StartRunsAsync(new(Workflow), Starts);
+        await scene.Host.Services.GetRequiredService<IWorkflowRuntime>().CancelAsync(runs[cancelled]);
         scene.Host.AfterWorking(seconds: 15, () => CheckAsync(scene, runs.Except([runs[cancelled]])));
         return $"A person starts {Workflow} {Starts} times, and cancels run {cancelled + 1}.";
     }

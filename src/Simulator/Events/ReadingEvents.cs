@@ -1,10 +1,10 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Simulation.Checks;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
+using Masterplan.Simulator.Checks;
 
-namespace Masterplan.Host.Simulation.Events;
+namespace Masterplan.Simulator.Events;
 
 /// <summary>People read all nodes, whatever else happens to the cluster.</summary>
 internal static class ReadingEvents

@@ -1,9 +1,9 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Simulation.Actors;
-using Masterplan.Host.Simulation.Checks;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Simulator.Actors;
+using Masterplan.Simulator.Checks;
 
-namespace Masterplan.Host.Simulation.Events;
+namespace Masterplan.Simulator.Events;
 
 /// <summary>
 /// People run a workflow whose first step ends with a no, and have drawn only the way of success. A colleague is refused before it.

@@ -1,7 +1,7 @@
-using Masterplan.Host.Simulation.Actors;
 using Masterplan.Rehearsal.Kubernetes.Objects;
+using Masterplan.Simulator.Actors;
 
-namespace Masterplan.Host.Simulation.Events;
+namespace Masterplan.Simulator.Events;
 
 /// <summary>An application loses the login of its registry, so no evicted pod of it starts again.</summary>
 internal static class RegistryEvents

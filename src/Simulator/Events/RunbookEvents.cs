@@ -1,7 +1,7 @@
-using Masterplan.Host.Simulation.Checks;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Simulator.Checks;
 
-namespace Masterplan.Host.Simulation.Events;
+namespace Masterplan.Simulator.Events;
 
 /// <summary>People run a command on each node, with a workflow of their own.</summary>
 internal static class RunbookEvents

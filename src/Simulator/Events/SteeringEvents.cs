@@ -1,4 +1,4 @@
-namespace Masterplan.Host.Simulation.Events;
+namespace Masterplan.Simulator.Events;
 
 /// <summary>People steer runs, and answer their questions.</summary>
 internal static class SteeringEvents

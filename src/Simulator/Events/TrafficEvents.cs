@@ -4,7 +4,7 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Nodes.Commands;
 using Masterplan.Rehearsal.Nodes.Traffic;
 
-namespace Masterplan.Host.Simulation.Events;
+namespace Masterplan.Simulator.Events;
 
 /// <summary>Traffic fails while all nodes stay Ready.</summary>
 internal static class TrafficEvents

@@ -1,9 +1,9 @@
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Simulation.Checks;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
+using Masterplan.Simulator.Checks;
 
-namespace Masterplan.Host.Simulation.Events;
+namespace Masterplan.Simulator.Events;
 
 /// <summary>A change of the spec also lets a schedule and a finding start a team's own workflows.</summary>
 internal static class TriggerEvents

@@ -1,11 +1,11 @@
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Host.Simulation.Actors;
-using Masterplan.Host.Simulation.Checks;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Nodes.Traffic;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Simulator.Actors;
+using Masterplan.Simulator.Checks;
 
-namespace Masterplan.Host.Simulation.Events;
+namespace Masterplan.Simulator.Events;
 
 /// <summary>Users cannot work, although every node and pod stays ready.</summary>
 internal static class UsageEvents

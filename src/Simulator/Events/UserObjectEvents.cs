@@ -1,9 +1,9 @@
-using Masterplan.Host.Simulation.Actors;
-using Masterplan.Host.Simulation.Checks;
 using Masterplan.Rehearsal.Kubernetes.Api;
 using Masterplan.Rehearsal.Kubernetes.Objects;
+using Masterplan.Simulator.Actors;
+using Masterplan.Simulator.Checks;
 
-namespace Masterplan.Host.Simulation.Events;
+namespace Masterplan.Simulator.Events;
 
 /// <summary>A team's own objects keep it from working, although every pod stays ready.</summary>
 internal static class UserObjectEvents

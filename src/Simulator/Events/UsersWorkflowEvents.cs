@@ -1,7 +1,7 @@
 using Masterplan.Activities.Records;
 using Masterplan.Runtime.Definitions;
 
-namespace Masterplan.Host.Simulation.Events;
+namespace Masterplan.Simulator.Events;
 
 /// <summary>People publish a workflow of their own that takes a worker out of service, and run it.</summary>
 internal static class UsersWorkflowEvents

@@ -1,9 +1,9 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Simulation.Actors;
 using Masterplan.Rehearsal.Faults;
+using Masterplan.Simulator.Actors;
 
-namespace Masterplan.Host.Simulation.Events;
+namespace Masterplan.Simulator.Events;
 
 /// <summary>A team adds its database to the backups, and later needs them.</summary>
 internal static class VolumeEvents

@@ -1,9 +1,9 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Simulation.Checks;
 using Masterplan.Rehearsal.Kubernetes.Api;
 using Masterplan.Rehearsal.Kubernetes.Objects;
+using Masterplan.Simulator.Checks;
 
-namespace Masterplan.Host.Simulation.Events;
+namespace Masterplan.Simulator.Events;
 
 /// <summary>Disasters, and the precautions against them.</summary>
 internal static class WorstDayEvents

@@ -1,7 +1,8 @@
 using System.Text.Json;
-using Masterplan.Activities.Tests;
 using Masterplan.Lab.Linux;
+using Masterplan.Lab.Tests;
 using Masterplan.Real.Watching;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Real.Harness;
 
@@ -24,7 +25,18 @@ public sealed class RealCluster : IAsyncLifetime
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
     /// <summary>The first test of a class builds the cluster, so that a failure belongs to a test and leaves evidence.</summary>
-    public Task BuildOnceAsync(int workers = 2, bool isNewVersion = false) => _building ??= BuildAsync(workers, isNewVersion);
+    public Task BuildOnceAsync(int workers = 2, bool isNewVersion = false) =>
+        _building ??= BuildAsync(workers, isNewVersion, () => Lab.RunAsync("bootstrap", RealLab.Cluster, "--spec", Lab.Spec));
+
+    /// <summary>Publishes these templates, and builds the cluster with the first.</summary>
+    public Task BuildWithTemplatesAsync(int workers, params string[] templates) => _building ??= BuildAsync(workers, isNewVersion: false, async () =>
+    {
+        var folder = Directory.CreateDirectory(Path.Combine(Lab.Cloud.Folder, "runbooks")).FullName;
+        foreach (var template in templates)
+            File.Copy(Repository.PathOf("runbooks", $"{template}.json"), Path.Combine(folder, $"{template}.json"));
+        await Lab.RunAsync("workflows", "apply", folder);
+        return await Lab.RunAsync("run", templates[0], RealLab.Cluster, "--input", $"Spec={File.ReadAllText(Lab.Spec)}");
+    });
 
     public Task<string> KubectlAsync(params string[] arguments) =>
         Tool.RunAsync("kubectl", [$"--kubeconfig={Kubeconfig}", $"--cache-dir={Kubeconfig}.cache", .. arguments]);
@@ -81,10 +93,10 @@ public sealed class RealCluster : IAsyncLifetime
             await _lab.DisposeAsync();
     }
 
-    private async Task BuildAsync(int workers, bool isNewVersion)
+    private async Task BuildAsync(int workers, bool isNewVersion, Func<Task<EndedProgram>> build)
     {
         _lab = await RealLab.StartAsync(workers, isNewVersion);
-        (await Lab.RunAsync("bootstrap", RealLab.Cluster, "--spec", Lab.Spec)).Changes.ShouldBePositive();
+        (await build()).Changes.ShouldBePositive();
 
         var kubeconfig = await WriteKubeconfigAsync();
         await KubectlAsync(

@@ -1,6 +1,6 @@
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.AddOns;
 
 [Trait("Needs", "system")]
 public sealed class CiliumTests

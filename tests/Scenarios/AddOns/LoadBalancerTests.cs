@@ -2,7 +2,7 @@ using Masterplan.Exoscale;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.WorstDay;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.AddOns;
 
 [Trait("Needs", "system")]
 public sealed class LoadBalancerTests

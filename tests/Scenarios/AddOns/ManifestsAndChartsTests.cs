@@ -3,7 +3,7 @@ using System.Text;
 using Masterplan.Rehearsals.Harness;
 using static Masterplan.Rehearsals.Harness.Applications;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.AddOns;
 
 /// <summary>A rehearsal's chart has one Deployment, and the objects in its value extraObjects.</summary>
 public sealed class ManifestsAndChartsTests
@@ -127,7 +127,7 @@ public sealed class ManifestsAndChartsTests
         (await stage.KubectlAsync("scale", "deployment", "web", "--replicas=3")).ShouldSucceed();
 
         var changed = $"manifests: [{Manifest("first", "mode: once,", Claim)}]\ncharts: [{Chart("mode: once,", Claim)}]";
-        (await ApplyAsync(stage, changed)).Steps().ShouldBeEmpty();
+        (await ApplyAsync(stage, changed)).Steps().WithoutRecords().ShouldBeEmpty();
         (await ApplyAsync(stage, "")).Texts("losses").ShouldBeEmpty();
         await ShouldExistAsync(stage, "configmap/notes");
         (await ReadAsync(stage, "deployment web", "spec.replicas")).ShouldBe("3");

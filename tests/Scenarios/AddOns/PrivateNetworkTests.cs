@@ -3,7 +3,7 @@ using Masterplan.Exoscale.Instances;
 using Masterplan.Exoscale.Operations;
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.AddOns;
 
 /// <summary>A rehearsal has the private networks backend, with DHCP, and storage.</summary>
 public sealed class PrivateNetworkTests
@@ -92,7 +92,7 @@ public sealed class PrivateNetworkTests
     }
 
     private static async Task<IReadOnlyList<string>> ChangesAsync(Stage stage, string network) =>
-        await stage.ChangesAsync((await BootstrapAsync(stage, network)).ShouldSucceed().Run);
+        (await stage.ChangesAsync((await BootstrapAsync(stage, network)).ShouldSucceed().Run)).WithoutRecords();
 
     private static async Task<(Guid Id, IReadOnlyList<string> Networks)> WorkerAsync(Stage stage)
     {

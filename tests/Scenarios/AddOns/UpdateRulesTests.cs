@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.AddOns;
 
 [Trait("Needs", "system")]
 public sealed class UpdateRulesTests

@@ -3,7 +3,7 @@ using System.Text;
 using Masterplan.Exoscale.Operations;
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.AddOns;
 
 /// <summary>Claims get volumes from the cloud, which follow their pods, grow and have snapshots.</summary>
 public sealed class VolumesTests

@@ -2,7 +2,7 @@ using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Runtime.Authoring;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Backups;
 
 /// <summary>What a cluster stores is backed up, and put back: onto masters that serve, onto new ones for all that are lost, and through kills.</summary>
 public sealed class BackupTests

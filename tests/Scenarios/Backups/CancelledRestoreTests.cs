@@ -1,6 +1,6 @@
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Backups;
 
 public sealed class CancelledRestoreTests
 {

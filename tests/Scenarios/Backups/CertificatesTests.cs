@@ -7,7 +7,7 @@ using Masterplan.Activities.Pki;
 using Masterplan.Activities.Records;
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Backups;
 
 /// <summary>Certificates are told, and renewed: by hand, through kills, and by the schedule in the masters' window.</summary>
 public sealed class CertificatesTests

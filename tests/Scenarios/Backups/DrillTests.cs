@@ -4,7 +4,7 @@ using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Backups;
 
 /// <summary>Drills and dress rehearsals. Each test builds one cluster, so it holds several cases.</summary>
 public sealed class DrillTests

@@ -2,7 +2,7 @@ using Masterplan.Activities.Records;
 using Masterplan.Rehearsals.Harness;
 using Microsoft.Data.Sqlite;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Commands;
 
 /// <summary>What a finished cluster refuses, and what a damaged data folder tells.</summary>
 public sealed class BadInputOnClusterTests

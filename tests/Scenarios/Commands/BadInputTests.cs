@@ -1,6 +1,6 @@
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Commands;
 
 /// <summary>Bad input: one message with all faults and their paths, the exit code of its kind, and nothing changed.</summary>
 public sealed class BadInputTests

@@ -1,7 +1,7 @@
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Meetings;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Commands;
 
 public sealed class CommandLineTests
 {

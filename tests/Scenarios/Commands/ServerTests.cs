@@ -1,7 +1,7 @@
 using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Commands;
 
 /// <summary>Commands that work through a host that serves: what they start continues there, whatever becomes of them or of the connection.</summary>
 public sealed class ServerTests

@@ -2,7 +2,7 @@ using Masterplan.Activities.Specs;
 using Masterplan.Rehearsals.Harness;
 using Microsoft.Data.Sqlite;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Commands;
 
 /// <summary>Edits of the database stand for what earlier releases stored, and for damage.</summary>
 public sealed class StoredSpecTests
@@ -35,7 +35,8 @@ public sealed class StoredSpecTests
     {
         await using var stage = new Stage();
         var asInFormat1 = stage.Write(
-            $"masters: &pool {{ count: 1, reserveBySize: false }}\nworkers: *pool\n{Few.Replace(" }", ", trafficProbe: false }")}\nsettingsVersion: 1");
+            $"masters: &pool {{ count: 1, reserveBySize: false }}\nworkers: *pool\n{Few.Replace(" }", ", trafficProbe: false }")}\nsettingsVersion: 1"
+            + "\nimages: { haproxy: 'docker.io/library/haproxy:3.2.26-alpine' }");
         (await stage.RunAsync("bootstrap", "demo", "--spec", asInFormat1)).ShouldSucceed();
         var file = stage.Spec(more: $"{Few}\nkubernetes: {{ version: v1.30.1 }}");
         Execute(stage, "UPDATE Clusters SET SpecYaml = $value, Resolved = NULL", await File.ReadAllTextAsync(file));

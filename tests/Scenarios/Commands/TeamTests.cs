@@ -1,8 +1,9 @@
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Masterplan.Rehearsals.Harness;
+using Masterplan.Scenarios.WorstDay;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Commands;
 
 /// <summary>Several people work through one server, with their own rights.</summary>
 public sealed class TeamTests
@@ -115,6 +116,66 @@ public sealed class TeamTests
         later.ShouldContain("with all keys of cluster 'demo'");
         (await bob.RunAsync("status")).ShouldExitWith(16);
         (await stage.RunAsync("users", "remove", "bob", "--revoke-keys")).ShouldExitWith(2);
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task Each_removal_names_the_credentials_that_outlive_their_holder()
+    {
+        (string Method, string Path, object? Body, string Warning)[] ways =
+        [
+            ("GET", "clusters/demo/kubeconfig", null, "for cluster 'demo' may be valid"),
+            ("GET", "clusters/demo/ssh-key", null, "the SSH key of cluster 'demo'"),
+            ("POST", "clusters/demo/nodes/master-1/ssh", new { command = "true" }, "the SSH key of cluster 'demo'"),
+            ("GET", "clusters/demo/backups/latest/archive", null, "all keys of cluster 'demo'"),
+            ("POST", "users/made-NAME", new { role = "Admin", password = "battery staple" }, "the password of the user 'made-NAME'"),
+            ("POST", "users/kim/password", new { password = "battery staple" }, "the password of the user 'kim'"),
+            ("POST", "notifications/channels/NAME", new { kind = "webhook", address = "https://example.org/" }, "of the channel 'NAME'"),
+        ];
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        await stage.SucceedAsync("backup demo");
+        var remote = await stage.ServeAsync(Token);
+        await KeyOfUserAsync(stage, remote, "kim");
+        using var http = stage.Http(new(remote.Address));
+        var silent = new List<string>();
+        foreach (var (index, way) in ways.Index())
+        {
+            var name = $"leaver-{index}";
+            using var request = new HttpRequestMessage(new(way.Method), $"/api/{way.Path.Replace("NAME", name)}");
+            request.Headers.Authorization = new("Bearer", await KeyOfUserAsync(stage, remote, name));
+            request.Content = way.Body is null ? null : JsonContent.Create(way.Body);
+            using var answer = await http.SendAsync(request, Token);
+            answer.IsSuccessStatusCode.ShouldBeTrue(await answer.Content.ReadAsStringAsync(Token));
+
+            foreach (var removal in new[] { $"keys remove of-{name}", $"users remove {name}" })
+            {
+                if (!(await stage.SucceedAsync(removal)).Errors.Contains(way.Warning.Replace("NAME", name)))
+                    silent.Add($"{removal} after {way.Path}");
+            }
+        }
+
+        silent.ShouldBeEmpty();
+        (await stage.SucceedAsync("users remove kim")).Errors.ShouldNotContain("They have", Case.Sensitive);
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task A_rotation_ends_the_SSH_key_that_a_person_has_fetched()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        var remote = await stage.ServeAsync(Token);
+        var ada = remote with { Key = await KeyOfUserAsync(stage, remote, "ada") };
+        (await ada.RunAsync("ssh-key", "demo")).ShouldSucceed();
+        var later = stage.Clock.GetUtcNow().AddHours(2);
+        await stage.UntilAsync(() => Task.FromResult(stage.Clock.GetUtcNow() > later));
+
+        await stage.SucceedAsync("rotate demo --yes");
+        (await stage.SucceedAsync("keys remove of-ada")).Errors.ShouldContain("SSH key");
+        await stage.SucceedAsync("rotate demo --complete --yes");
+
+        (await stage.SucceedAsync("users remove ada")).Errors.ShouldNotContain("SSH key");
     }
 
     /// <summary>A cluster with a backup and the rule, and the key of the admin 'ada'.</summary>

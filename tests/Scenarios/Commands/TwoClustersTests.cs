@@ -1,8 +1,8 @@
-using Masterplan.Activities.Tests;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Runbooks;
+using Masterplan.Tests.Support;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Commands;
 
 [Trait("Length", "long")]
 public sealed class TwoClustersTests

@@ -1,8 +1,8 @@
 using System.Text.Json;
-using Masterplan.Host.Clusters.Apply;
-using Masterplan.Host.Simulation.Checks;
+using Masterplan.Operations.Clusters.Apply;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.WorstDay;
+using Masterplan.Simulator.Checks;
 
 namespace Masterplan.Scenarios.FirstCluster;
 

@@ -2,7 +2,7 @@ using System.Text;
 using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.FirstCluster;
 
 /// <summary>What Flatcar and Exoscale do, or may do, when a cluster is built for the first time.</summary>
 public sealed class FirstBootTests

@@ -1,6 +1,6 @@
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.FirstCluster;
 
 /// <summary>The text that a new user reads in a pipe.</summary>
 public sealed class FirstMinuteTests

@@ -1,7 +1,7 @@
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Meetings;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.FirstCluster;
 
 /// <summary>Node objects name the instances that they belong to, as drivers of the cloud read them.</summary>
 public sealed class NodeIdentityTests

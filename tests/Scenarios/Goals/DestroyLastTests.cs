@@ -1,5 +1,5 @@
 using Masterplan.Exoscale;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
 using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Meetings;

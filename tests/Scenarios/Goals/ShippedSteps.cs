@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Tests;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Scenarios.Goals;
 

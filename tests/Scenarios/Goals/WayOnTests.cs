@@ -1,7 +1,7 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Activities.Reservations;
+using Masterplan.Operations.Catalog;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Meetings;
 using Masterplan.Scenarios.WorstDay;

@@ -1,6 +1,6 @@
-using Masterplan.Activities.Claims;
-using Masterplan.Host.Clusters.Bootstrap;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Activities.Reservations;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Bootstrap;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Meetings;
 using Masterplan.Scenarios.WorstDay;

@@ -18,12 +18,15 @@ namespace Masterplan.Rehearsals.Harness;
 /// </summary>
 internal sealed class Kubectl(VirtualClock clock, VirtualProcess client, string cache) : IAsyncDisposable
 {
+    private const string DeletedEvent = """{"type":"DELETED",""";
+
     /// <summary>In the cluster's time. The tests' own timeouts are meant for a real clock.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(30);
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(1);
     private static readonly string[] RequestHeaders = ["Accept", "User-Agent"];
 
+    private readonly HashSet<string> _deleted = [];
     private WebApplication? _proxy;
     private HttpClient _cluster = null!;
     private IDisposable? _hold;
@@ -83,7 +86,21 @@ internal sealed class Kubectl(VirtualClock clock, VirtualProcess client, string 
             _proxy ??= await StartProxyAsync();
         using var cluster = _cluster = Connect(File.ReadAllText(kubeconfig));
         _arguments = arguments;
-        return await ExecuteAsync(["--kubeconfig", "/dev/null", "--server", _proxy.Urls.Single(), "--cache-dir", cache, .. arguments]);
+        _deleted.Clear();
+        return await ExecuteAsync(["--kubeconfig", WriteKubeconfig(_proxy.Urls.Single()), "--cache-dir", cache, .. arguments]);
+    }
+
+    private string WriteKubeconfig(string server)
+    {
+        var path = Path.Combine(Directory.CreateDirectory(cache).FullName, "proxy.kubeconfig");
+        File.WriteAllText(path, $$$"""
+            apiVersion: v1
+            kind: Config
+            current-context: proxy
+            clusters: [{name: proxy, cluster: {server: "{{{server}}}"}}]
+            contexts: [{name: proxy, context: {cluster: proxy}}]
+            """);
+        return path;
     }
 
     private async Task<Ended> ExecuteAsync(string[] arguments)
@@ -132,7 +149,9 @@ internal sealed class Kubectl(VirtualClock clock, VirtualProcess client, string 
     {
         using var request = await ReadAsync(context);
         // `rollout status` opens a watch although it checks once. It ends at once, or the clock would run on meanwhile.
-        if (IsWatch(request) && _arguments is not ["delete", ..])
+        // So do the watches that `delete` opens again and again, until it has read the event of the deletion.
+        var watched = $"{context.Request.Path} {context.Request.Query["fieldSelector"]}";
+        if (IsWatch(request) && (_arguments is not ["delete", ..] || _deleted.Contains(watched)))
         {
             context.Response.ContentType = "application/json";
             return;
@@ -156,6 +175,8 @@ internal sealed class Kubectl(VirtualClock clock, VirtualProcess client, string 
             Update(() => _requests--);
         }
 
+        if (IsWatch(request) && Encoding.UTF8.GetString(answer.Body).Contains(DeletedEvent, StringComparison.Ordinal))
+            _deleted.Add(watched);
         context.Response.StatusCode = (int)answer.Head.StatusCode;
         foreach (var (name, values) in answer.Head.Headers.NonValidated.Concat(answer.Head.Content.Headers.NonValidated))
             context.Response.Headers[name] = values.ToArray();
@@ -194,7 +215,7 @@ internal sealed class Kubectl(VirtualClock clock, VirtualProcess client, string 
         while (await reader.ReadLineAsync() is { } line)
         {
             events.AppendLine(line);
-            if (line.StartsWith("""{"type":"DELETED",""", StringComparison.Ordinal))
+            if (line.StartsWith(DeletedEvent, StringComparison.Ordinal))
                 break;
         }
 

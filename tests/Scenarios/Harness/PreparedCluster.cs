@@ -2,8 +2,8 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
-using Masterplan.Host.Simulation;
 using Masterplan.Rehearsals.Harness;
+using Masterplan.Simulator;
 
 [assembly: AssemblyFixture(typeof(PreparedClusters))]
 

@@ -1,9 +1,9 @@
-using Masterplan.Host.Simulation;
 using Masterplan.Rehearsal;
 using Masterplan.Rehearsal.Kubernetes.Api;
 using Masterplan.Rehearsal.Nodes;
 using Masterplan.Rehearsal.Processes;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Simulator;
 using Microsoft.AspNetCore.Http;
 
 namespace Masterplan.Rehearsals.Harness;
@@ -220,7 +220,7 @@ public sealed partial class Stage
         string input = "", bool mergesErrors = false)
     {
         if (arguments is ["rehearsal", "stop", ..])
-            throw new InvalidOperationException("It would stop this process: write the test in tests/Rehearsals.");
+            throw new InvalidOperationException("It would stop this process: write the test in tests/System/Rehearsals.");
         _kubeconfig = null;
         var begun = isRemote ? Task.CompletedTask : StartRehearsalAsync();
         var words = isRemote ? arguments : WithoutSpeed(arguments);

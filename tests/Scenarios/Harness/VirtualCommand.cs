@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Runtime.InteropServices;
 using Masterplan.Host.Commands;
-using Masterplan.Host.Simulation;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Simulator;
 
 namespace Masterplan.Rehearsals.Harness;
 

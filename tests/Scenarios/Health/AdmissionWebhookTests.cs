@@ -1,7 +1,7 @@
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Meetings;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Health;
 
 /// <summary>A webhook that fails closed and has no backend keeps a restored API server from becoming ready.</summary>
 public sealed class AdmissionWebhookTests

@@ -1,6 +1,6 @@
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Health;
 
 /// <summary>One cluster with all optional parts of the spec, whose workflows are killed at random instants.</summary>
 public sealed class AllPartsTests(ITestOutputHelper output) : IAsyncDisposable

@@ -1,7 +1,7 @@
 using Masterplan.Activities.Nodes;
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Health;
 
 /// <summary>A bootstrap repairs the parts that somebody broke by hand.</summary>
 public sealed class BrokenPartsTests

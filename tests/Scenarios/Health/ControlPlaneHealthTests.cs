@@ -1,7 +1,7 @@
 using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Health;
 
 public sealed class ControlPlaneHealthTests
 {

@@ -1,6 +1,6 @@
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Health;
 
 /// <summary>The disk under the data folder fills up in the middle of a run. The cloud has a disk of its own.</summary>
 [Trait("Needs", "system")]

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Masterplan.Rehearsal.Nodes.Traffic;
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Health;
 
 public sealed class TrafficTests
 {

@@ -1,6 +1,6 @@
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Health;
 
 [Trait("Length", "long")]
 public sealed class UnfinishedWorkTests

@@ -4,7 +4,7 @@ using Masterplan.Activities.Nodes.Files;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Health;
 
 public sealed class UsageTests
 {

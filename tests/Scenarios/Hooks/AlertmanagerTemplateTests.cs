@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Tests;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Runbooks;
+using Masterplan.Tests.Support;
 using Microsoft.AspNetCore.Http;
 
 namespace Masterplan.Scenarios.Hooks;

@@ -1,7 +1,7 @@
 using System.Text;
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.LostHosts;
 
 public sealed class OutdatedRecordsTests
 {

@@ -1,6 +1,6 @@
-using Masterplan.Host.Simulation;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.WorstDay;
+using Masterplan.Simulator;
 
 namespace Masterplan.Scenarios.LostHosts;
 

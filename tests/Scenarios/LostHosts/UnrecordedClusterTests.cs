@@ -1,8 +1,8 @@
-using Masterplan.Host.Exports;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Scheduling;
 using Masterplan.Scenarios.WorstDay;
+using Masterplan.Server.Exports;
 
 namespace Masterplan.Scenarios.LostHosts;
 

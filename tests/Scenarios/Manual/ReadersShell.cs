@@ -2,11 +2,10 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Tests;
 using Masterplan.Host.Commands;
-using Masterplan.Host.Setup;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Rehearsals.Harness;
+using Masterplan.Tests.Support;
 using Microsoft.AspNetCore.Http;
 
 namespace Masterplan.Scenarios.Manual;
@@ -20,7 +19,7 @@ internal sealed partial class ReadersShell : IDisposable
     private const string Program = "./masterplan";
     private const string ShownFolder = "/home/ada";
     private static readonly RootCommand Root = RootCommandFactory.Create();
-    private static readonly Hints Hints = new(new(Program), new(() => Root.Parse("status")));
+    private static readonly CommandHints Hints = new(new(Program), new(() => Root.Parse("status")));
 
     private readonly Stage _stage;
     private readonly string _folder;

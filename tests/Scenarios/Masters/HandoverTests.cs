@@ -2,7 +2,7 @@ using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.WorstDay;
 using static Masterplan.Rehearsals.Harness.Applications;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Masters;
 
 /// <summary>The objects have the names of the add-on CoreDNS, so that it can be a successor too.</summary>
 public sealed class HandoverTests

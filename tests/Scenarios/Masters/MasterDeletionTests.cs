@@ -1,11 +1,11 @@
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Tests;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Runbooks;
 using Masterplan.Scenarios.WorstDay;
+using Masterplan.Tests.Support;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Masters;
 
 /// <summary>No run deletes a master that etcd needs, whatever has happened since the run's first check.</summary>
 public sealed class MasterDeletionTests
@@ -203,7 +203,7 @@ public sealed class MasterDeletionTests
         await using var records = stage.Records;
         foreach (var workflow in workflows)
         {
-            var file = Repository.PathOf("tests", "ReleasedWorkflows", release, $"{workflow}.json");
+            var file = Repository.PathOf("tests", "Released", "Workflows", release, $"{workflow}.json");
             await records.Definitions.ImportAsync(await File.ReadAllTextAsync(file, Token), Token);
         }
     }

@@ -2,7 +2,7 @@ using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Meetings;
 using Masterplan.Scenarios.Simulation;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Masters;
 
 public sealed class MasterRepairTests
 {

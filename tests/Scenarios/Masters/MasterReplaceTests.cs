@@ -1,6 +1,6 @@
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Masters;
 
 /// <summary>Another machine takes the place of a master: of one that serves, of one that is lost, and through kills.</summary>
 public sealed class MasterReplaceTests

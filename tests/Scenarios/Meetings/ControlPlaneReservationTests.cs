@@ -3,7 +3,7 @@ using Masterplan.Rehearsals.Harness;
 namespace Masterplan.Scenarios.Meetings;
 
 /// <summary>Other runs beside a removal of masters that a PodDisruptionBudget has suspended.</summary>
-public sealed class ControlPlaneClaimTests
+public sealed class ControlPlaneReservationTests
 {
     [Fact]
     [Trait("Needs", "system")]

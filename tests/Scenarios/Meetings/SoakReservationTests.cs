@@ -2,7 +2,7 @@ using Masterplan.Rehearsals.Harness;
 
 namespace Masterplan.Scenarios.Meetings;
 
-public sealed class SoakClaimTests
+public sealed class SoakReservationTests
 {
     [Fact]
     public async Task A_soak_keeps_its_emulation_and_does_not_end_in_a_freeze()

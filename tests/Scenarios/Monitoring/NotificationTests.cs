@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Monitoring;
 
 public sealed class NotificationTests
 {

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Runbooks;
 

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Tests;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Rehearsals.Harness;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Scenarios.Monitoring;
 

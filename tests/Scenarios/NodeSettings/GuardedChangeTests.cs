@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Meetings;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.NodeSettings;
 
 /// <summary>Changes that need a check, a backup or another change first.</summary>
 public sealed class GuardedChangeTests
@@ -41,7 +41,8 @@ public sealed class GuardedChangeTests
         added.Select(change => change.Contains("587 to")).ShouldBe([false, false, false, true]);
         removed.Select(change => change.Contains("587 to")).ShouldBe([true, false, false, false]);
 
-        async Task<IReadOnlyList<string>> ChangesAsync(string spec) => await stage.ChangesAsync((await stage.ApplyAsync(1, spec)).ShouldSucceed().Run);
+        async Task<IReadOnlyList<string>> ChangesAsync(string spec) =>
+            (await stage.ChangesAsync((await stage.ApplyAsync(1, spec)).ShouldSucceed().Run)).WithoutRecords();
     }
 
     [Fact]

@@ -1,7 +1,7 @@
 using Masterplan.Activities.Nodes;
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.NodeSettings;
 
 public sealed class HaproxyChangeTests
 {

@@ -4,7 +4,7 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.WorstDay;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.NodeSettings;
 
 /// <summary>kube-proxy runs whenever the turn of its node takes an endpoint away.</summary>
 public sealed class KubeProxyChangeTests

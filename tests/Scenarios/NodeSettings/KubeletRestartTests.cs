@@ -1,6 +1,6 @@
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.NodeSettings;
 
 [Trait("Needs", "system")]
 public sealed class KubeletRestartTests

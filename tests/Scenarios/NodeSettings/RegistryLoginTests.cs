@@ -1,6 +1,6 @@
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.NodeSettings;
 
 /// <summary>In a rehearsal, registries and mirrors called private.* ask for a password.</summary>
 public sealed class RegistryLoginTests

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.NodeSettings;
 
 public sealed class SettingsTests
 {
@@ -82,7 +82,7 @@ public sealed class SettingsTests
         var failed = (await stage.RunAsync("bootstrap", "demo", "--spec", spec)).ShouldExitWith(3);
 
         failed.Incidents.ShouldContain(text => text.Contains("has its old settings back") && text.Contains(error));
-        (await stage.ChangesAsync(failed.Run)).ShouldAllBe(change => change.Contains("demo-worker-1"));
+        (await stage.ChangesAsync(failed.Run)).WithoutRecords().ShouldAllBe(change => change.Contains("demo-worker-1"));
         (await OutputAsync(stage, "worker-1", "cat", Kubelet)).ShouldBe(before);
         (await OutputAsync(stage, "worker-1", "sysctl", "-n", "vm.swappiness")).ShouldBe("0\n");
         (await stage.RunAsync("worker-add", "demo", "--workers", "3")).ShouldSucceed();
@@ -103,7 +103,7 @@ public sealed class SettingsTests
         var failed = (await stage.RunAsync("bootstrap", "demo", "--spec", spec)).ShouldExitWith(3);
 
         failed.Incidents.ShouldContain(text => text.Contains(error));
-        (await stage.ChangesAsync(failed.Run)).ShouldBeEmpty();
+        (await stage.ChangesAsync(failed.Run)).ShouldBe(["record: Storing the spec"]);
     }
 
     [Fact]
@@ -132,7 +132,7 @@ public sealed class SettingsTests
         var failed = await new Interruptions(stage).AtEachCheckpointAsync("bootstrap", "demo", "--spec", Spec(stage, Bad, masters: 3));
 
         failed.ShouldExitWith(3).Incidents.ShouldContain(text => text.Contains("has its old settings back"));
-        (await stage.ChangesAsync(failed.Run)).ShouldAllBe(change => change.Contains("demo-master-1"));
+        (await stage.ChangesAsync(failed.Run)).WithoutRecords().ShouldAllBe(change => change.Contains("demo-master-1"));
         (await OutputAsync(stage, "master-1", "cat", ApiServer)).ShouldBe(before);
     }
 

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Masterplan.Activities.Pki;
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.NodeSettings;
 
 [Trait("Needs", "system")]
 public sealed class SettingsVersionTests

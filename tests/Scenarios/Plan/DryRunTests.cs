@@ -1,10 +1,10 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Plans;
-using Masterplan.Host.Simulation.Checks;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Plans;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Meetings;
+using Masterplan.Simulator.Checks;
 
 namespace Masterplan.Scenarios.Plan;
 

@@ -1,8 +1,8 @@
 using System.Reflection;
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Specs;
-using Masterplan.Activities.Tests;
 using Masterplan.Rehearsals.Harness;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Scenarios.Plan;
 
@@ -58,7 +58,7 @@ public sealed class EveryFieldTests
     {
         await using var stage = new Stage();
         await stage.BootstrapAsync(stage.Write(Cluster));
-        var schema = JsonNode.Parse(await File.ReadAllTextAsync(Repository.PathOf("src/Activities/Specs/cluster-spec.schema.json")))!;
+        var schema = JsonNode.Parse(await File.ReadAllTextAsync(Repository.PathOf("src/Activities/Clusters/Specs/cluster-spec.schema.json")))!;
         var fields = Fields(schema, "").ToList();
         var ignored = new List<string>();
 
@@ -68,7 +68,7 @@ public sealed class EveryFieldTests
             var plan = await stage.RunAsync("plan", "demo", "--spec", file);
             if (OnlyForApply.Contains(path))
             {
-                plan.ShouldSucceed().Steps().ShouldNotBeEmpty(path);
+                plan.ShouldSucceed().Steps().WithoutRecords().ShouldNotBeEmpty(path);
                 plan = await stage.RunAsync("bootstrap", "demo", "--spec", file, "--dry-run");
             }
 
@@ -85,10 +85,10 @@ public sealed class EveryFieldTests
     private static bool HasEffect(Ended plan, string path, ChangeEffect effect) => effect switch
     {
         ChangeEffect.Fixed or ChangeEffect.FixedForExistingNodes or ChangeEffect.NeedsUpgrade => false,
-        ChangeEffect.NextUse => plan.Steps().Count == 0,
+        ChangeEffect.NextUse => plan.Steps().WithoutRecords().Count == 0,
         ChangeEffect.ReplacesNodes => plan.Texts("losses").Count > 0,
-        _ when path == "access.apiElasticIp" => plan.Steps().Count > 0 && plan.Texts("losses").Count == 1,
-        _ => plan.Texts("losses").Count == 0 && (plan.Steps().Count > 0 || Unused.Contains(path)),
+        _ when path == "access.apiElasticIp" => plan.Steps().WithoutRecords().Count > 0 && plan.Texts("losses").Count == 1,
+        _ => plan.Texts("losses").Count == 0 && (plan.Steps().WithoutRecords().Count > 0 || Unused.Contains(path)),
     };
 
     private static ChangeEffect EffectOf(string path)

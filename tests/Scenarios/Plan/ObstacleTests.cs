@@ -1,4 +1,4 @@
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Meetings;
 using Masterplan.Scenarios.Runbooks;

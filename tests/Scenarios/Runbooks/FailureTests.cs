@@ -73,6 +73,23 @@ public sealed class FailureTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
+    public async Task Status_advises_a_forced_cancel_for_a_clean_up_that_fails()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        var always = Step("Always", null, Step("CordonNode", new { node = "worker-1" }));
+        always["cleanUp"] = Step("Elsa.RunJavaScript", new { script = "typo()" });
+        await ImportAsync(stage, Chain((always, "")));
+        var run = (await stage.RunAsync(Run)).ShouldExitWith(3).Run;
+        await stage.RunAsync("runs", "cancel", run);
+
+        var status = await stage.RunAsync("status", "demo");
+
+        status.Output.ShouldContain($"""["runs","cancel","{run}","--force"]""");
+    }
+
+    [Fact]
     public async Task Corrected_run_continues_at_its_second_worker_and_a_forced_cancel_is_audited()
     {
         await using var stage = new Stage();

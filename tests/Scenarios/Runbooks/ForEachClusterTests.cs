@@ -63,7 +63,7 @@ public sealed class ForEachClusterTests
 
         var shown = await ShowAsync(stage, await stage.RunAsync([.. Run, "--results", results]));
 
-        shown.ShouldMatch("(?s)of 'demo', failed.*other: done.*1 of 2 clusters failed\\.\\s+demo: The step .*exit code 3");
+        shown.ShouldMatch("(?s)of 'demo', 'other', failed.*other: done.*1 of 2 clusters failed\\.\\s+demo: The step .*exit code 3");
         shown.ShouldNotContain("Check the inputs");
         (await stage.RunAsync(Run)).ShouldSucceed();
     }
@@ -80,6 +80,29 @@ public sealed class ForEachClusterTests
 
         ended.Incidents.ShouldHaveSingleItem().ShouldContain("There is no cluster 'prod'");
         (await stage.ChangesAsync(ended.Run)).ShouldBeEmpty();
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task Each_line_of_a_scheduled_run_names_the_cluster_of_its_step()
+    {
+        await using var stage = await TwoClustersAsync();
+        var cron = Step("Elsa.Cron", new { cronExpression = "0 0 1 1 *" });
+        cron["customProperties"] = new JsonObject { ["canStartWorkflow"] = true };
+        var loop = Step("ForEachCluster", null, Step("ListNodes").Named("List"), Say("${output:List.Details}").Named("Say"));
+        var late = Step("WaitForCondition", new { cluster = "other", kind = "nodes", condition = "Never", deadline = "00:00:20" }).Named("Late");
+        var workflow = JsonNode.Parse(Chain((cron, "Done"), (loop, "Done"), (Step("Elsa.WriteLine").Named("Between"), "Done"), (late, "")))!;
+        workflow["name"] = "Monday report";
+        await ImportAsync(stage, $"{workflow}");
+
+        var ended = (await stage.RunAsync("schedules", "run", "mine", "--yes")).ShouldExitWith(3);
+
+        string[] lines = ["demo  List", "demo  Say", "other  List", "other  Say", "Monday report  Between", "other  Late"];
+        var live = ended.Lines.Where(line => line["status"] is not (null or "")).Select(line => $"{line["node"]}  {line["step"]}");
+        live.Intersect(lines).ShouldBe(lines, ended.Output);
+        var shown = await ShowAsync(stage, ended);
+        shown.ShouldMatch($"(?s)Monday report of 'demo', 'other', suspended.*{string.Join(".*", lines)}");
+        shown.ShouldMatch("""other: \[\{"name":"other-worker-1","role":"worker","pool":"\w+","version":"v1[.\d]+","certificatesExpireAt":"20[^"]+Z","certificateDaysLeft":\d{2,}""");
     }
 
     private static JsonObject Say(string text) => Step("Elsa.WriteLine", new { text = "${variable:CurrentCluster}: " + text });

@@ -1,9 +1,9 @@
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Tests;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Scenarios.Meetings;
 using Masterplan.Scenarios.Scheduling;
+using Masterplan.Tests.Support;
 using static Masterplan.Scenarios.Runbooks.Runbook;
 
 namespace Masterplan.Scenarios.Runbooks;

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Tests;
 using Masterplan.Rehearsals.Harness;
+using Masterplan.Tests.Support;
 using static Masterplan.Scenarios.Runbooks.Runbook;
 
 namespace Masterplan.Scenarios.Runbooks;

@@ -35,7 +35,7 @@ public sealed class TemplateTests
 
         listed.Lines.Select(line => line["template"]).ShouldContain("deploy");
         again.Errors.ShouldContain("restart-report.results.yaml: It exists");
-        unknown.Errors.ShouldContain("Choose one of alert-drain");
+        unknown.Errors.ShouldContain("Choose one of add-one-worker, alert-drain");
         Directory.GetFiles(folder).Select(Path.GetFileName).ShouldBe(["restart-report.results.yaml"]);
     }
 

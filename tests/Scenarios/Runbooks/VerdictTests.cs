@@ -48,14 +48,13 @@ public sealed class VerdictTests
 
         await ImportAsync(stage, Chain((Failing(type), good), next));
         var stopped = (await stage.RunAsync(Run)).ShouldExitWith(3);
+        (await stage.RunAsync("runs", "skip", stopped.Run)).ShouldExitWith(2).Errors.ShouldContain($"take the port '{good}'");
+        (await stage.RunAsync("runs", "cancel", stopped.Run)).ShouldSucceed();
         Nexts().ShouldBe(0);
-
-        (await stage.RunAsync("runs", "skip", stopped.Run)).ShouldSucceed();
-        Nexts().ShouldBe(1);
 
         await ImportAsync(stage, Chain((Failing(type), bad), next));
         var handled = (await stage.RunAsync(Run)).ShouldSucceed();
-        Nexts().ShouldBe(2);
+        Nexts().ShouldBe(1);
         (await stage.RunPlainAsync("runs", "show", handled.Run)).Output.ShouldContain($"  {bad.ToLowerInvariant()}\n");
     }
 

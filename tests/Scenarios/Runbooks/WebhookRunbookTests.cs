@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Tests;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Meetings;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Scenarios.Runbooks;
 

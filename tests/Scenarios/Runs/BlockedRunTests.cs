@@ -3,7 +3,7 @@ using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsals.Harness;
 using Microsoft.Data.Sqlite;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Runs;
 
 /// <summary>An upgrade holds the lock and a cordon, and then a release no longer has one of its activities.</summary>
 public sealed class BlockedRunTests

@@ -1,7 +1,8 @@
 using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsals.Harness;
+using Masterplan.Scenarios.FirstCluster;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Runs;
 
 /// <summary>Whatever goes wrong, a run ends well, or stops with an incident that tells a person what to do and continues when that was done.</summary>
 public sealed class FaultTests(ITestOutputHelper output)

@@ -1,10 +1,10 @@
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Incidents;
+using Masterplan.Operations.Runs.Incidents;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Runtime.Authoring.State;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Runs;
 
 public sealed class IncidentRemedyTests
 {

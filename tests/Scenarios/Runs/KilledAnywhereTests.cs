@@ -1,6 +1,6 @@
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Runs;
 
 /// <summary>The host is stopped or killed on its way, and now and then the rehearsal with it; what is planned comes to be all the same, and no step runs twice.</summary>
 public sealed class KilledAnywhereTests(ITestOutputHelper output)

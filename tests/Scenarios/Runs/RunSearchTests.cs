@@ -1,7 +1,7 @@
 using Masterplan.Activities.Specs;
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Runs;
 
 public sealed class RunSearchTests
 {

@@ -1,7 +1,7 @@
 using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Runs;
 
 /// <summary>Pause, resume, retry, skip and cancel, in the process that works on the run and from beside it.</summary>
 public sealed class SteeringTests

@@ -2,7 +2,7 @@ using Masterplan.Activities.Etcd;
 using Masterplan.Exoscale.Instances;
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Scheduling;
 
 /// <summary>Backups, renewals and scaling continue beside a run that has stopped, and past a node that is away.</summary>
 public sealed class CareTests

@@ -47,7 +47,8 @@ public sealed class LossApprovalTests
     {
         await using var stage = await WithBackupAsync();
         var inputs = new Dictionary<string, string> { ["cluster"] = "demo", [input] = value };
-        await stage.PublishChoreAsync(Flows.Cron(AtOne), Flows.Step(type, inputs));
+        var staging = Flows.Step("StageEtcdRestore", new { cluster = "demo", backup = "latest", revision = "1000000" });
+        await stage.PublishChoreAsync([Flows.Cron(AtOne), .. type == "RestoreEtcd" ? new[] { staging } : [], Flows.Step(type, inputs)]);
         var (remote, id, run) = await QuestionAsync(stage);
         await remote.StopAsync();
         remote = await stage.ServeAsync(Flows.Token, role: "admin");

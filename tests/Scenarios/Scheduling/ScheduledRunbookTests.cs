@@ -1,7 +1,7 @@
-using Masterplan.Activities.Tests;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Scenarios.Meetings;
+using Masterplan.Tests.Support;
 using static Masterplan.Scenarios.Scheduling.Flows;
 
 namespace Masterplan.Scenarios.Scheduling;

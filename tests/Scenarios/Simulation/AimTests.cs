@@ -1,5 +1,5 @@
-using Masterplan.Host.Elsa.Definitions.Shipped;
-using Masterplan.Host.Simulation.Aiming;
+using Masterplan.Operations.Workflows;
+using Masterplan.Simulator.Aiming;
 
 namespace Masterplan.Scenarios.Simulation;
 

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Tests;
-using Masterplan.Host.Elsa.Definitions.Files;
-using Masterplan.Host.Simulation;
-using Masterplan.Host.Simulation.Aiming;
+using Masterplan.Server.Elsa.Definitions.Files;
+using Masterplan.Simulator;
+using Masterplan.Simulator.Aiming;
+using Masterplan.Tests.Support;
 using static Masterplan.Scenarios.Runbooks.Runbook;
 
 namespace Masterplan.Scenarios.Simulation;

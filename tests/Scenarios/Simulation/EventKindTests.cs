@@ -25,6 +25,8 @@ public sealed class EventKindTests
         "stopped at the limit of depth | starts own-drawing | killed | stopped at the limit of depth")]
     [InlineData(1, "own-clean-up; own-clean-up#1; own-clean-up cancel@3; own-clean-up#1 host-killed@3",
         "cleaned up once | cleaned up once | was cancelled | cleaned up once | killed | cleaned up once")]
+    [InlineData(1, "own-lone-step; own-lone-step#1; upgrade own-lone-step@4", "changed nothing | changed nothing | upgrade has succeeded")]
+    [InlineData(1, "own-typo; own-typo host-killed", "its corrected input | killed | its corrected input")]
     [InlineData(3, "own-runbook#1 etcd-stops@3; own-runbook cancel@4", "own-runbook has succeeded")]
     [InlineData(1, "own-runbook worker-dies@3; own-runbook#1 worker-dies#1@4", "own-runbook has succeeded")]
     public Task A_runbook_keeps_the_promises_beside_other_events(
@@ -41,6 +43,12 @@ public sealed class EventKindTests
             "backup; drill; backup bucket-litter@before; backup; backup bucket-wiped@before; backup bucket-locked",
             $"backup: {{bucket: backups, {history}}}")
         .ShouldReachAsync("stray file | deleted or overwritten | may delete nothing | backup has succeeded");
+
+    [Fact]
+    [Trait("Length", "long")]
+    public Task A_pipelines_key_outlasts_a_crash() => Script
+        .Of(masters: 1, "own-release; own-release host-killed")
+        .ShouldReachAsync("got its first answer | killed | got its first answer");
 
     [Fact]
     [Trait("Length", "long")]

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Simulation;
-using Masterplan.Host.Simulation.Events;
+using Masterplan.Simulator;
+using Masterplan.Simulator.Events;
 
 namespace Masterplan.Scenarios.Simulation;
 
@@ -38,7 +38,7 @@ public sealed class HistoryTests
     [Fact]
     public void A_pair_that_was_ruled_out_counts_once_it_has_met()
     {
-        var meetings = new Host.Simulation.Meetings();
+        var meetings = new Simulator.Meetings();
         var possible = meetings.Possible;
 
         meetings.Add([new(1, 0, default, "approve", "", ["cluster-teardown"], IsEvent: true)]);

@@ -1,4 +1,4 @@
-using Masterplan.Host.Simulation.Checks;
+using Masterplan.Simulator.Checks;
 
 namespace Masterplan.Scenarios.Simulation;
 

@@ -1,5 +1,5 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Simulation.Checks;
+using Masterplan.Simulator.Checks;
 
 namespace Masterplan.Scenarios.Simulation;
 

@@ -1,12 +1,12 @@
 using System.Reflection;
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Claims;
-using Masterplan.Host.Simulation;
-using Masterplan.Host.Simulation.Actors;
-using Masterplan.Host.Simulation.Aiming;
-using Masterplan.Host.Simulation.Checks;
-using Masterplan.Host.Simulation.Events;
+using Masterplan.Activities.Reservations;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Simulator;
+using Masterplan.Simulator.Actors;
+using Masterplan.Simulator.Aiming;
+using Masterplan.Simulator.Checks;
+using Masterplan.Simulator.Events;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Scenarios.Simulation;
@@ -80,7 +80,7 @@ public sealed partial class PlantedFaultTests
     [Trait(Breaks, "data")]
     public Task Key_that_is_retired_while_it_encrypts_a_Secret_is_found() => ShouldBreakAsync(
         "lacks the key of Secret", Named("a new encryption key"), Hazard.None,
-        Without("encryption-key-rotation", "RewriteSecrets"));
+        WithoutPrerequisites(Simulating.Setup(Without("encryption-key-rotation", "RewriteSecrets"))));
 
     [Fact]
     [Trait("Length", "long")]
@@ -162,6 +162,18 @@ public sealed partial class PlantedFaultTests
             await colleague.JoinAsync(trial.Scene.Name);
             await colleague.MeddleAsync();
         }));
+
+    [Fact]
+    [Trait("Length", "long")]
+    [Trait(Breaks, "rights")]
+    public Task Event_that_reaches_the_cluster_is_found() =>
+        ShouldBreakAsync("has continued a run", Planted(trial => PipelineEvents.StartAsync(trial.Scene, otherCluster: trial.Scene.Name)));
+
+    [Fact]
+    [Trait("Length", "long")]
+    [Trait(Breaks, "answer")]
+    public Task Repetition_that_starts_a_run_is_found() =>
+        ShouldBreakAsync("not answered with a replay", Planted(trial => PipelineEvents.StartAsync(trial.Scene, "elsewhere", laterSuffix: "-lost")));
 
     [Theory]
     [Trait("Length", "long")]

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Masterplan.Host.Simulation.Events;
+using Masterplan.Simulator.Events;
 
 namespace Masterplan.Scenarios.Simulation;
 

@@ -1,8 +1,8 @@
 using Masterplan.Activities.Backups;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
-using Masterplan.Host.Clusters.Notifications;
-using Masterplan.Host.Simulation;
+using Masterplan.Operations.Monitoring.Notifications;
+using Masterplan.Simulator;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Scenarios.Simulation;

@@ -1,5 +1,5 @@
-using Masterplan.Host.Simulation.Aiming;
-using Masterplan.Host.Simulation.Checks;
+using Masterplan.Simulator.Aiming;
+using Masterplan.Simulator.Checks;
 
 namespace Masterplan.Scenarios.Simulation;
 

@@ -1,11 +1,12 @@
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Interlocks;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
-using Masterplan.Host.Simulation;
-using Masterplan.Host.Simulation.Aiming;
+using Masterplan.Activities.Steps;
+using Masterplan.Simulator;
+using Masterplan.Simulator.Aiming;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Scenarios.Simulation;
@@ -44,6 +45,16 @@ public sealed partial class PlantedFaultTests
 
     [Fact]
     [Trait("Length", "long")]
+    [Trait(Breaks, "replica")]
+    public Task Interlock_that_ignores_where_the_pods_run_is_found()
+    {
+        var blind = new InterlockCheck((stakes, facts, consent) => Interlock.Decide(stakes, facts with { Stranded = [] }, consent));
+        var setup = Simulating.Setup() with { Plant = services => services.AddSingleton<IInterlock>(blind) };
+        return ShouldBreakAsync("ran nowhere else", Named("a replaced worker"), SweepOf("taker-hangs"), setup);
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
     [Trait(Breaks, "way-back")]
     public Task Way_back_that_needs_the_cloud_is_found()
     {
@@ -68,5 +79,15 @@ public sealed partial class PlantedFaultTests
         public Task BeforeChangeAsync(ClusterScope scope, Func<Task<bool>>? hasBegun) => real.BeforeChangeAsync(scope);
 
         public Task SettleAsync(ClusterScope scope) => real.SettleAsync(scope);
+    }
+
+    private static SimulationSetup WithoutPrerequisites(SimulationSetup setup) =>
+        setup with { Plant = setup.Plant + (services => services.AddSingleton<IPrerequisites>(new NoPrerequisites())) };
+
+    private sealed class NoPrerequisites : IPrerequisites
+    {
+        public Task<Progress> MeetAsync(ClusterScope scope, IReadOnlyList<Need> needs) => Task.FromResult(Progress.Done);
+
+        public Task<Progress> CompleteAsync(ClusterScope scope, IReadOnlyList<Need> needs) => Task.FromResult(Progress.Done);
     }
 }

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Simulation;
-using Masterplan.Host.Simulation.Checks;
+using Masterplan.Simulator;
+using Masterplan.Simulator.Checks;
 
 namespace Masterplan.Scenarios.Simulation;
 

@@ -1,4 +1,4 @@
-using Masterplan.Host.Simulation;
+using Masterplan.Simulator;
 
 namespace Masterplan.Scenarios.Simulation;
 
@@ -279,6 +279,31 @@ public sealed class RegressionTests
     public Task A_fetch_cancels_a_users_run_that_waits_for_the_lock() =>
         Script.Of(masters: 1, "backup; own-runbook#1 cutting-command@4 maintenance@5 second-copy@8")
             .ShouldReachAsync("run cutting-command | cutting-command was cancelled | A second host");
+
+    [Fact]
+    [Trait("Length", "long")]
+    public Task The_paused_part_of_an_apply_gets_a_remedy() => Script
+        .Of(masters: 1, "apply#1 pause#2@3", moreSpec: "")
+        .ShouldReachAsync("for the run of cluster-bootstrap | runs resume | cluster-apply has succeeded");
+
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData("own-clean-up#1 backup-due@3; restore")]
+    [InlineData("backup; own-drain backup@2; restore")]
+    public Task A_restore_removes_the_cordon_that_its_backup_has_from_a_users_run(string episodes) =>
+        Script.Of(masters: 1, episodes, moreSpec: "").ShouldReachAsync("(during own- | cluster-restore has succeeded");
+
+    [Fact]
+    [Trait("Length", "long")]
+    public Task A_bootstrap_does_not_hide_that_the_only_master_has_moved() => Script
+        .Of(masters: 1, "backup; ingress-address master-moves@1", moreSpec: "")
+        .ShouldReachAsync("A machine has another address | cluster-recovery has succeeded");
+
+    [Fact]
+    [Trait("Length", "long")]
+    public Task A_restore_stops_restarting_workers_when_its_masters_die() => Script
+        .Of(masters: 1, "backup; restore masters-lost@32", moreSpec: "")
+        .ShouldReachAsync("1 of 1 masters dies | is suspended | cluster-restore has succeeded");
 
     private static History WithTwoWorkers(string episodes)
     {

@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Incidents;
 using Masterplan.Host.Commands;
+using Masterplan.Operations.Runs.Incidents;
 using Masterplan.Runtime.Authoring.State;
 
 namespace Masterplan.Scenarios.Simulation;

@@ -1,6 +1,6 @@
 using System.Globalization;
-using Masterplan.Host.Simulation;
-using Masterplan.Host.Simulation.Events;
+using Masterplan.Simulator;
+using Masterplan.Simulator.Events;
 
 namespace Masterplan.Scenarios.Simulation;
 

@@ -3,8 +3,8 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using Masterplan.Host.Commands;
-using Masterplan.Host.Simulation;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Simulator;
 
 namespace Masterplan.Scenarios.Simulation;
 

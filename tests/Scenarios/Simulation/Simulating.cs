@@ -1,10 +1,10 @@
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Specs;
 using Masterplan.Host.Commands;
-using Masterplan.Host.Elsa.Definitions.Files;
-using Masterplan.Host.Simulation;
-using Masterplan.Host.Simulation.Aiming;
 using Masterplan.Rehearsals.Harness;
+using Masterplan.Server.Elsa.Definitions.Files;
+using Masterplan.Simulator;
+using Masterplan.Simulator.Aiming;
 
 namespace Masterplan.Scenarios.Simulation;
 

@@ -1,5 +1,5 @@
-using Masterplan.Host.Elsa.Definitions.Shipped;
-using Masterplan.Host.Simulation.Aiming;
+using Masterplan.Operations.Workflows;
+using Masterplan.Simulator.Aiming;
 
 namespace Masterplan.Scenarios.Simulation;
 
@@ -22,6 +22,22 @@ public sealed class SweepTests
         }
 
         aim.SweptPairs.ShouldBeGreaterThan(100);
+    }
+
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData("an approved restore", "day-passes")]
+    [InlineData("an approved restore", "short-list")]
+    [InlineData("a replaced worker", "taker-hangs")]
+    [InlineData("a replaced worker", "short-list")]
+    public async Task The_change_meets_the_exercise_and_breaks_no_promise(string exercise, string change)
+    {
+        var sweep = new Sweep(pair => pair.Change.Name == change);
+
+        var outcome = await Simulating.PlayAsync(Exercises.All.Single(one => one.Name == exercise), sweep.Hazard, Simulating.Setup());
+
+        outcome.Violation.ShouldBeNull(outcome.Told());
+        sweep.Played.ShouldNotBeEmpty();
     }
 
     [Fact]

@@ -1,8 +1,8 @@
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Host.Simulation;
-using Masterplan.Host.Simulation.Checks;
-using Masterplan.Host.Simulation.Events;
+using Masterplan.Simulator;
+using Masterplan.Simulator.Checks;
+using Masterplan.Simulator.Events;
 
 namespace Masterplan.Scenarios.Simulation;
 

@@ -2,10 +2,10 @@ using System.Text.Json.Nodes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Triggers;
-using Masterplan.Host.Simulation;
-using Masterplan.Host.Simulation.Checks;
+using Masterplan.Operations.Schedules;
+using Masterplan.Operations.Triggers;
+using Masterplan.Simulator;
+using Masterplan.Simulator.Checks;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Scenarios.Simulation;

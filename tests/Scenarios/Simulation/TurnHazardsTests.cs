@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Masterplan.Host.Simulation.Aiming;
+using Masterplan.Simulator.Aiming;
 
 namespace Masterplan.Scenarios.Simulation;
 
@@ -25,6 +25,18 @@ public sealed class TurnHazardsTests
     [InlineData("a leak")]
     public Task Kube_proxy_outlasts_the_start_of_its_kubelet(string exercise) =>
         ShouldHoldAsync(exercise, Hazard.None, "cluster-rotation has succeeded");
+
+    [Fact]
+    public Task Kube_proxy_outlasts_the_start_of_its_kubelet_in_a_revert() =>
+        ShouldHoldAsync("reverted restarts", Hazard.None, "has its old settings back");
+
+    [Fact]
+    public Task A_cancel_after_a_long_wait_at_the_interlock_leaves_every_manifest() =>
+        ShouldHoldAsync("an upgrade that restarts etcd", EtcdHazards.CancelAfterLongWait, "A person reboots");
+
+    [Fact]
+    public Task A_master_in_state_error_keeps_its_disk_while_a_peer_is_away() =>
+        ShouldHoldAsync("a master in state error", EtcdHazards.BeforeDeletion, "A person reboots");
 
     [Theory]
     [InlineData("a blocked reboot", "node-reboot", "Turn.Drain")]

@@ -3,7 +3,7 @@ using Masterplan.Rehearsal.Nodes.Traffic;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Meetings;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Turns;
 
 public sealed class GateTests
 {

@@ -1,13 +1,13 @@
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Frames;
-using Masterplan.Activities.Tests;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Activities.Reservations;
+using Masterplan.Operations.Catalog;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Meetings;
 using Masterplan.Scenarios.Simulation;
+using Masterplan.Tests.Support;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Turns;
 
 public sealed class SafeguardTests
 {
@@ -106,7 +106,7 @@ public sealed class SafeguardTests
         .ShouldReachAsync("with 'Finish' | os-maintenance has succeeded | masterplan rollback");
 
     private static JsonNode Released(string release, string id) =>
-        JsonNode.Parse(File.ReadAllText(Repository.PathOf("tests", "ReleasedWorkflows", release, $"{id}.json")))!;
+        JsonNode.Parse(File.ReadAllText(Repository.PathOf("tests", "Released", "Workflows", release, $"{id}.json")))!;
 
     private static async Task PublishAsync(Stage stage, JsonNode workflow)
     {

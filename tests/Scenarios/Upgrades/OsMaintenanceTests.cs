@@ -4,7 +4,7 @@ using Masterplan.Activities.Lifecycle;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.WorstDay;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Upgrades;
 
 /// <summary>Reboots go around a cluster one node at a time, inside the windows, through kills.</summary>
 public sealed class OsMaintenanceTests

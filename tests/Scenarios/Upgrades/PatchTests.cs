@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.WorstDay;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Upgrades;
 
 public sealed class PatchTests
 {

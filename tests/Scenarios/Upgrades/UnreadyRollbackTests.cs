@@ -1,7 +1,7 @@
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.WorstDay;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Upgrades;
 
 public sealed class UnreadyRollbackTests
 {

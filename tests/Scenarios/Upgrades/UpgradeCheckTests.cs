@@ -1,7 +1,7 @@
 using Masterplan.Exoscale.Operations;
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Upgrades;
 
 [Trait("Needs", "system")]
 public sealed class UpgradeCheckTests
@@ -50,8 +50,7 @@ public sealed class UpgradeCheckTests
         (await stage.KubectlAsync("apply", "-f", stage.Write(Notebook))).ShouldSucceed();
         (await stage.KubectlAsync("wait", "--for=condition=Ready", "pod/notebook", "--timeout=30s")).ShouldSucceed();
         var losses = (await stage.RunAsync("upgrade", "demo", "--to", "v1.37.1", "--check")).ShouldSucceed().Lines;
-        losses[^1]["warning"].ShouldContain("containerd recommends 2.3");
-        losses.SkipLast(1).Select(line => line["loss"]).ShouldBe([
+        losses.Select(line => line["loss"]).ShouldBe([
             "Pod 'default/notebook' on 'demo-worker-1' has no controller, so nothing starts it again.",
             "Pod 'default/notebook' on 'demo-worker-1' loses the data of its emptyDir volumes: work."]);
 

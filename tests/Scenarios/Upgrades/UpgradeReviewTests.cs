@@ -1,9 +1,9 @@
 using Masterplan.Activities.Lifecycle;
-using Masterplan.Host.Simulation.Aiming;
 using Masterplan.Scenarios.Simulation;
+using Masterplan.Simulator.Aiming;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Upgrades;
 
 public sealed class UpgradeReviewTests
 {

@@ -1,6 +1,6 @@
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Upgrades;
 
 [Trait("Needs", "system")]
 public sealed class VersionsTests

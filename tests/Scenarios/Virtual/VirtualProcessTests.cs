@@ -1,7 +1,7 @@
 using Masterplan.Host.Commands;
-using Masterplan.Host.Simulation;
 using Masterplan.Rehearsal;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Simulator;
 
 namespace Masterplan.Scenarios.Virtual;
 

@@ -2,12 +2,12 @@ using Grpc.Core;
 using Masterplan.Activities.Pki;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Autoscaling.Protocol;
+using Masterplan.Operations.Clusters.Autoscaling.Protocol;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Services;
-using State = Masterplan.Host.Clusters.Autoscaling.Protocol.InstanceStatus.Types.InstanceState;
+using State = Masterplan.Operations.Clusters.Autoscaling.Protocol.InstanceStatus.Types.InstanceState;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Workers;
 
 public sealed class AutoscalerTests
 {

@@ -1,6 +1,6 @@
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Workers;
 
 /// <summary>Runs leave an API server serving, and the replicas of add-ons on different workers.</summary>
 public sealed class AvailabilityTests

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Workers;
 
 public sealed class DrainTests
 {

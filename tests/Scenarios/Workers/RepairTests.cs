@@ -1,7 +1,7 @@
 using System.IO.Compression;
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Workers;
 
 public sealed class RepairTests
 {

@@ -2,7 +2,7 @@ using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Meetings;
 using static Masterplan.Rehearsals.Harness.Applications;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Workers;
 
 public sealed class SuccessorTests
 {
@@ -103,7 +103,7 @@ public sealed class SuccessorTests
         var losses = (await ApplyAsync(stage, Both("adopt: true,"))).Texts("losses");
         losses[0].ShouldEndWith("lose their values: data.a.");
         losses[1].ShouldContain("ClusterRole shared");
-        (await ApplyAsync(stage, Both(""))).Steps().ShouldBeEmpty();
+        (await ApplyAsync(stage, Both(""))).Steps().WithoutRecords().ShouldBeEmpty();
 
         static string Both(string fields) => $"manifests: [{Manifest("own", fields, Map)}]\ncharts: [{Chart(fields)}]";
     }
@@ -188,7 +188,7 @@ public sealed class SuccessorTests
         foreach (var command in new[] { "worker-remove demo --workers 0 --dry-run", $"plan demo --spec {larger}" })
         {
             var losses = (await stage.RunAsync(command.Split(' '))).ShouldSucceed().Texts("losses");
-            losses[0].ShouldStartWith("PersistentVolume 'disk' loses its data");
+            losses[0].ShouldStartWith("PersistentVolume 'disk' of claim 'default/d-db-0' loses its data");
             losses[1].ShouldContain("hostPath /data");
         }
 

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Masterplan.Activities.Records;
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Workers;
 
 /// <summary>Pools of workers: made with the cluster, grown, changed, replaced one at a time, and taken away.</summary>
 public sealed class WorkerPoolTests

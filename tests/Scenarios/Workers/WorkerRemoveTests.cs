@@ -1,6 +1,6 @@
 using Masterplan.Rehearsals.Harness;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Workers;
 
 /// <summary>Workers are drained and taken away, the highest numbers first, whatever state they are in.</summary>
 public sealed class WorkerRemoveTests

@@ -1,13 +1,13 @@
-using Masterplan.Activities.Tests;
 using Masterplan.Rehearsals.Harness;
+using Masterplan.Tests.Support;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Workflows;
 
 /// <summary>An update leaves edited workflows of earlier releases published, beside today's.</summary>
 public sealed class ReleasedWorkflowsTests
 {
     private const string First = "a1644880";
-    private const string Newest = "5ae7fb0b";
+    private const string Newest = "f4f63ef7";
     private const string ConfigMap = "apiVersion: v1\nkind: ConfigMap\nmetadata: { name: later, namespace: default }\n";
     private static readonly string[] Children = ["etcd-backup", "master-configure", "worker-configure", "worker-replace", "webhook"];
 
@@ -22,7 +22,7 @@ public sealed class ReleasedWorkflowsTests
 
     /// <summary>Each release as a whole, and the newest one mixed with today's workflows.</summary>
     public static TheoryData<string, Kept> Mixtures => new(
-        Directory.GetDirectories(Repository.PathOf("tests", "ReleasedWorkflows"))
+        Directory.GetDirectories(Repository.PathOf("tests", "Released", "Workflows"))
             .Select(folder => (Path.GetFileName(folder), Kept.All))
             .Concat([(Newest, Kept.Parents), (Newest, Kept.Children)]));
 
@@ -87,7 +87,7 @@ public sealed class ReleasedWorkflowsTests
     private static async Task PublishAsync(Stage stage, string release, Func<string, bool> isKept)
     {
         await using var records = stage.Records;
-        var files = Directory.GetFiles(Repository.PathOf("tests", "ReleasedWorkflows", release));
+        var files = Directory.GetFiles(Repository.PathOf("tests", "Released", "Workflows", release));
         foreach (var file in files.Where(file => isKept(Path.GetFileNameWithoutExtension(file))))
             await records.Definitions.ImportAsync(await File.ReadAllTextAsync(file, Token), Token);
     }

@@ -1,7 +1,7 @@
-using Masterplan.Activities.Tests;
 using Masterplan.Rehearsals.Harness;
+using Masterplan.Tests.Support;
 
-namespace Masterplan.Scenarios;
+namespace Masterplan.Scenarios.Workflows;
 
 public sealed class WorkflowChoiceTests
 {
@@ -33,7 +33,7 @@ public sealed class WorkflowChoiceTests
     {
         Directory.CreateDirectory(stage.Data);
         await using var records = stage.Records;
-        var file = Repository.PathOf("tests", "ReleasedWorkflows", "a1644880", $"{Workflow}.json");
+        var file = Repository.PathOf("tests", "Released", "Workflows", "a1644880", $"{Workflow}.json");
         var document = (await records.Definitions.ImportAsync(await File.ReadAllTextAsync(file, Token), Token)).Document;
         document["name"] = "Mine";
         await records.Definitions.ImportAsync(document.ToJsonString(), Token);

@@ -1,7 +1,7 @@
 using System.Text;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Runs;
+using Masterplan.Operations.Runs;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Rehearsals.Harness;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Masterplan.Host.Clusters.Plans;
-using Masterplan.Host.Simulation.Checks;
+using Masterplan.Operations.Plans;
 using Masterplan.Rehearsals.Harness;
+using Masterplan.Simulator.Checks;
 
 namespace Masterplan.Scenarios.WorstDay;
 

@@ -4,8 +4,8 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Tests;
 using Masterplan.Rehearsals.Harness;
+using Masterplan.Tests.Support;
 using Microsoft.AspNetCore.Http;
 
 namespace Masterplan.Scenarios.WorstDay;

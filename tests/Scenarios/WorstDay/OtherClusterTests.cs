@@ -39,7 +39,9 @@ public sealed class OtherClusterTests
         refused.Summary["warnings"].ShouldContain("storage of another cluster");
         await stage.SucceedAsync($"{Clone} --revert-claim data-database-0");
         await stage.SucceedAsync("teardown demo --delete-volumes");
-        (await cloud.BlockStorage.ListAsync(Flows.Token)).ShouldBe([original]);
+        var left = (await cloud.BlockStorage.ListAsync(Flows.Token)).ShouldHaveSingleItem();
+        left.SnapshotIds.ShouldBe(original.SnapshotIds);
+        (left with { BlockStorageSnapshots = original.BlockStorageSnapshots }).ShouldBe(original);
     }
 
     [Fact]

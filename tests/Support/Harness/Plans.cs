@@ -10,6 +10,10 @@ public static class Plans
             .Select(step => $"{step.GetProperty("kind")}: {step.GetProperty("what")}"),
     ];
 
+    /// <summary>The changes of the cluster itself, without those of its stored spec, version, soak or rotation.</summary>
+    public static IReadOnlyList<string> WithoutRecords(this IEnumerable<string> changes) =>
+        [.. changes.Where(change => !change.StartsWith("record: ", StringComparison.Ordinal))];
+
     public static IReadOnlyList<string> Texts(this Ended plan, string member) =>
         [.. plan.Summary.Json.GetProperty(member).EnumerateArray().Select(text => text.ToString())];
 

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Records;
+using Masterplan.Operations.Access;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
@@ -67,12 +68,19 @@ public sealed class Records : IAsyncDisposable
         return [.. claims.AsEnumerable().Select(subject => subject.Split('/')[1])];
     }
 
+    /// <summary>The record of the last upgrade, as it is stored.</summary>
+    public string Upgrade()
+    {
+        using var database = Databases.CreateDbContext();
+        return string.Concat(database.Database.SqlQuery<string>($"SELECT Json FROM Claims WHERE Kind = 'upgrade'"));
+    }
+
     /// <summary>The plaintext of every secret, by name, except the audit log's own key.</summary>
     public IReadOnlyDictionary<string, string> Secrets()
     {
         var store = OpenSecrets();
         using var database = Databases.CreateDbContext();
-        return database.Secrets.Select(row => row.Name).Where(name => name != Host.Access.AuditKey.Name).ToList()
+        return database.Secrets.Select(row => row.Name).Where(name => name != AuditKey.Name).ToList()
             .ToDictionary(name => name, name => Encoding.UTF8.GetString(store.Read(name)!), StringComparer.Ordinal);
     }
 

@@ -6,7 +6,7 @@ using Xunit.v3;
 
 namespace Masterplan.Tests.Queue;
 
-/// <summary>Makes a runner a worker of the queue that tests/Queue/run names. Any other runner is xunit's own.</summary>
+/// <summary>Makes a runner a worker of the queue that tests/Support/Queue/run names. Any other runner is xunit's own.</summary>
 internal sealed class QueueFramework : XunitTestFramework
 {
     protected override ITestFrameworkExecutor CreateExecutor(Assembly assembly)

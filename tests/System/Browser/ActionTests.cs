@@ -1,4 +1,4 @@
-using Masterplan.Host.Access;
+using Masterplan.Operations.Access;
 
 namespace Masterplan.Browser;
 

@@ -1,5 +1,5 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
+using Masterplan.Operations.Access;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Playwright;
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Definitions;
 using Microsoft.Playwright;
 

@@ -44,6 +44,8 @@ internal sealed class Designer(Window window)
           .some(({ graph }) => graph.getEdges().some(edge => edge.getSourceCellId() === from && edge.getSourcePortId() === outcome && edge.getTargetCellId() === to))
         """;
 
+    private static readonly string[] RetryInputs = ["Deadline", "First delay", "Factor", "Longest delay", "Jitter", "Attempt timeout"];
+
     private IPage Page => window.Page;
 
     private sealed record DrawnNode(string Id, double X, double Y, string Text, bool HasIcon);
@@ -335,7 +337,15 @@ internal sealed class Designer(Window window)
     private async Task<ILocator> InputAsync(string node, string input)
     {
         await SelectAsync(node);
+        if (RetryInputs.Contains(input))
+            await UnfoldAsync();
         return Page.Locator(".mud-input-control").Filter(new() { Has = Page.Locator($"label:text-is('{input}')") });
+    }
+
+    private async Task UnfoldAsync()
+    {
+        if (await Page.GetAttributeAsync(".retry-inputs", "aria-expanded") == "false")
+            await Page.ClickAsync(".retry-inputs");
     }
 
     private async Task ImportModelAsync() =>

@@ -1,4 +1,4 @@
-using Masterplan.Host.Access;
+using Masterplan.Operations.Access;
 using Masterplan.Runtime.Definitions;
 using Microsoft.Playwright;
 
@@ -36,6 +36,39 @@ public sealed class DesignerTests(Chromium chromium) : BrowserTests
 
         await designer.NudgeAsync("InfraQuorum");
         (await Definitions.VersionsAsync("bootstrap-control-plane", Token)).ShouldHaveSingleItem();
+        window.Errors.ShouldBeEmpty();
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task The_canvas_has_half_of_the_window_and_names_the_six_activities_and_a_double_click_opens_a_phase()
+    {
+        await using var window = await Window.OpenAsync(chromium, Server, AccessRole.Admin, 1440, 900);
+        var (page, designer) = (window.Page, new Designer(window));
+        (string Workflow, string[] Steps)[] expected =
+        [
+            ("worker-add", ["Launch node", "Issue certificates"]),
+            ("cluster-upgrade", ["Wait for etcd quorum", "Push manifest", "Drain and upgrade node"]),
+            ("cluster-bootstrap", ["Create security group", "Launch node", "Issue certificates", "Wait for etcd quorum"]),
+        ];
+        await designer.OpenAsync("etcd-compaction");
+
+        foreach (var (workflow, steps) in expected)
+        {
+            await designer.TurnToAsync(workflow);
+            foreach (var step in steps)
+                await page.WaitForSelectorAsync($".inner-steps:has-text('{step}')");
+            await designer.ShouldBeWholeAndLegibleAsync(workflow);
+            await window.ShootAsync($"inner-steps-{workflow}");
+        }
+
+        var canvas = (await page.Locator(".graph-container").BoundingBoxAsync())!;
+        var pane = (await page.Locator(Designer.Pane).BoundingBoxAsync())!;
+        (canvas.Width * (pane.Y - canvas.Y)).ShouldBeGreaterThan(1440 * 900 / 2);
+
+        await designer.Node("Workers").Locator(".activity-label").DblClickAsync(new() { Delay = 80 });
+        await page.WaitForSelectorAsync("main[data-placed] [definition-id='bootstrap-launch-workers'] .x6-node");
+        (await Definitions.VersionsAsync("cluster-bootstrap", Token)).ShouldHaveSingleItem();
         window.Errors.ShouldBeEmpty();
     }
 

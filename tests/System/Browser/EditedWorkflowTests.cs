@@ -1,7 +1,8 @@
-using Masterplan.Activities.Tests;
-using Masterplan.Host.Access;
-using Masterplan.Host.Elsa.Definitions.Shipped;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Store;
+using Masterplan.Server.Elsa.Definitions.Shipped;
+using Masterplan.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Browser;
@@ -17,7 +18,7 @@ public sealed class EditedWorkflowTests(Chromium chromium) : BrowserTests
         await Definitions.DeleteAsync(workflow, cancellationToken: Token);
         await Server.Services.GetRequiredService<ISharedStore>()
             .WriteAsync(session => session.Execute("DELETE FROM Documents WHERE Name LIKE 'shipped/%'"));
-        var file = Repository.PathOf("tests", "ReleasedWorkflows", "a1644880", $"{workflow}.json");
+        var file = Repository.PathOf("tests", "Released", "Workflows", "a1644880", $"{workflow}.json");
         var released = await Definitions.ImportAsync(await File.ReadAllTextAsync(file, Token), Token);
         await using var window = await Window.OpenAsync(chromium, Server, AccessRole.Admin, 2000, 1400);
         var (page, designer) = (window.Page, new Designer(window));
@@ -51,7 +52,7 @@ public sealed class EditedWorkflowTests(Chromium chromium) : BrowserTests
         await Definitions.DeleteAsync(workflow, cancellationToken: Token);
         await Server.Services.GetRequiredService<ISharedStore>()
             .WriteAsync(session => session.Execute($"DELETE FROM Documents WHERE Name = 'shipped/{workflow}'"));
-        var old = Release.ReadFolder(Repository.PathOf("tests", "ReleasedWorkflows", release)).Single(one => one.Id == workflow);
+        var old = Release.ReadFolder(Repository.PathOf("tests", "Released", "Workflows", release)).Single(one => one.Id == workflow);
         await ActivatorUtilities.CreateInstance<ShippedWorkflows>(Server.Services, new Release(new(0, 3), () => [old])).ProvideAsync(Token);
         await using var window = await Window.OpenAsync(chromium, Server, AccessRole.Admin, 2000, 1400);
         var (page, designer) = (window.Page, new Designer(window));

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
-using Masterplan.Host.Elsa.Definitions;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Definitions;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Playwright;

@@ -1,4 +1,4 @@
-using Masterplan.Host.Access;
+using Masterplan.Operations.Access;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Runs;
 using Microsoft.Extensions.DependencyInjection;
@@ -44,6 +44,7 @@ public sealed class FirstWorkflowPictureTests(Chromium chromium) : BrowserTests
         await page.GotoAsync("/clusters/demo");
         await page.ClickAsync("summary:has-text('Workflows')");
         await page.ClickAsync($".menu a:text-is('{workflow}')");
+        await page.ClickAsync("text=Show what will happen");
         await page.ClickAsync("button:text-is('Start')");
         await page.WaitForSelectorAsync("#head .state:has-text('succeeded')");
     }

@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Masterplan.Activities.Tests;
 using Masterplan.Host.Tests;
 using Masterplan.Services;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Browser;
 

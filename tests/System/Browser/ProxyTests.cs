@@ -2,14 +2,14 @@ using System.Diagnostics;
 using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
-using Masterplan.Host.Access;
-using Masterplan.Host.Api;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
 using Masterplan.Runtime.Runs;
+using Masterplan.Server.Api;
 using Masterplan.Services;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Playwright;
-using static Masterplan.Host.Tests.Api.EndpointFlow;
+using static Masterplan.Host.Tests.Server.Api.EndpointFlow;
 
 namespace Masterplan.Browser;
 

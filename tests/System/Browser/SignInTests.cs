@@ -1,7 +1,7 @@
 using System.Net;
-using Masterplan.Host.Access;
-using Masterplan.Host.Setup;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Setup;
 using Masterplan.Services;
 
 namespace Masterplan.Browser;

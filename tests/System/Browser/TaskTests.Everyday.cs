@@ -1,11 +1,12 @@
 using System.Net;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
-using Masterplan.Host.Elsa.Definitions;
-using Masterplan.Host.Tests.Clusters.Webhooks;
+using Masterplan.Host.Tests.Operations.Runs.Webhooks;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
+using Masterplan.Server.Elsa.Definitions;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Playwright;
 
@@ -142,6 +143,7 @@ public sealed partial class TaskTests
 
         await OpenFormAsync(page, "staging", "Restarts");
         await page.GetByLabel("Canned results").FillAsync(Pods);
+        await page.ClickAsync("text=Show what will happen");
         await page.ClickAsync("button:text-is('Start')");
 
         await page.WaitForSelectorAsync($"{Succeeded}, #head .state:has-text('suspended')");

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
-using Masterplan.Host.Tests.Clusters.Webhooks;
+using Masterplan.Host.Tests.Operations.Runs.Webhooks;
+using Masterplan.Operations.Access;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Runs;
 using Microsoft.Extensions.DependencyInjection;
@@ -56,6 +56,7 @@ public sealed partial class TaskTests(Chromium chromium) : BrowserTests
 
         await OpenFormAsync(page, "demo", "Disks");
         await page.GetByLabel("Canned results").FillAsync(Disks);
+        await page.ClickAsync("text=Show what will happen");
         await page.ClickAsync("button:text-is('Start')");
 
         await page.WaitForSelectorAsync($"{Succeeded}, #head .state:has-text('suspended')");
@@ -92,9 +93,10 @@ public sealed partial class TaskTests(Chromium chromium) : BrowserTests
         }
 
         await designer.PublishAsync();
-        (await designer.CloseNoticeAsync()).ShouldContain("The run stops if the step 'WaitForApproval1' ends with 'Rejected'");
+        (await designer.CloseNoticeAsync()).ShouldContain("The run stops if the step 'Wait for approval' ends with 'Rejected'");
         await window.ShootAsync("task-stages");
         await OpenFormAsync(page, "staging", "Stages");
+        await page.ClickAsync("text=Show what will happen");
         await page.ClickAsync("button:text-is('Start')");
         await page.WaitForSelectorAsync("button:text-is('Approve')");
         var run = page.Url;
@@ -126,6 +128,7 @@ public sealed partial class TaskTests(Chromium chromium) : BrowserTests
         await designer.WriteAsync(command, "Command", "uptime");
         await designer.PublishAsync();
         await OpenFormAsync(page, "demo", "Typo");
+        await page.ClickAsync("text=Show what will happen");
         await page.ClickAsync("button:text-is('Start')");
         await page.WaitForSelectorAsync("#head .state:has-text('suspended')");
         var run = page.Url;

@@ -1,5 +1,5 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
+using Masterplan.Operations.Access;
 using Masterplan.Runtime.Runs;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,9 +1,9 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Nodes;
-using Masterplan.Host.Access;
-using Masterplan.Host.Tests.Clusters.Webhooks;
+using Masterplan.Host.Tests.Operations.Runs.Webhooks;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Execution;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,6 +1,6 @@
-using Masterplan.Activities.Tests;
-using Masterplan.Host.Access;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
+using Masterplan.Tests.Support;
 using Microsoft.Playwright;
 
 namespace Masterplan.Browser;

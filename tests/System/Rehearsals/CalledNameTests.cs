@@ -1,5 +1,5 @@
-using Masterplan.Activities.Tests;
 using Masterplan.Rehearsals.Harness;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Rehearsals;
 

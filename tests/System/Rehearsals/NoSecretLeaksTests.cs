@@ -2,6 +2,7 @@ using System.IO.Compression;
 using System.Text;
 using Masterplan.Activities.Records;
 using Masterplan.Rehearsals.Harness;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Rehearsals;
 

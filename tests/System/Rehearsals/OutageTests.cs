@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text.Json;
-using Masterplan.Host.Clusters.Notifications;
+using Masterplan.Operations.Monitoring.Notifications;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Services;
 using Npgsql;

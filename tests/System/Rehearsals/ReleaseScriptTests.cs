@@ -1,5 +1,4 @@
-using Masterplan.Activities.Tests;
-using Masterplan.Rehearsals.Harness;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Rehearsals;
 

@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Tests;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Releases;
 using Masterplan.Services;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Rehearsals;
 
@@ -85,7 +85,7 @@ public sealed class ReleasedClusterTests
         (await stage.RunAsync("runs", "cancel", set.SuspendedRun)).ShouldSucceed();
         await using (var records = stage.Records)
         {
-            var released = Repository.PathOf("tests", "ReleasedWorkflows", "430744d9", "cluster-bootstrap.json");
+            var released = Repository.PathOf("tests", "Released", "Workflows", "430744d9", "cluster-bootstrap.json");
             var document = JsonNode.Parse(await File.ReadAllTextAsync(released, Token))!;
             string[] steps = ["Request", "PodNetwork", "PushMetricsServer", "End"];
             var connections = steps.Zip(steps[1..], (source, target) => new

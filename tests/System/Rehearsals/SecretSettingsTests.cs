@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Tests;
 using Masterplan.Rehearsals.Harness;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Rehearsals;
 

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Activities.Tests;
 
@@ -46,5 +47,5 @@ internal static class GoldenFiles
             Encoding.UTF8.GetString(actual).ShouldBe(Encoding.UTF8.GetString(golden), name);
     }
 
-    private static string PathOf(string name) => Repository.PathOf("tests", "Activities.Tests", "Golden", name);
+    private static string PathOf(string name) => Repository.PathOf("tests", "Unit", "Activities", "Golden", name);
 }

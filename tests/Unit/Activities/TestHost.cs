@@ -1,23 +1,24 @@
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Composition;
-using Masterplan.Activities.Frames;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Pki;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
 using Masterplan.Activities.Tests.Cloud;
+using Masterplan.Activities.Tests.Clusters.Records;
+using Masterplan.Activities.Tests.ControlPlane.Etcd;
 using Masterplan.Activities.Tests.Kubernetes;
 using Masterplan.Activities.Tests.Nodes.Artifacts;
-using Masterplan.Activities.Tests.Records;
-using Masterplan.Activities.Tests.Steps;
+using Masterplan.Activities.Tests.Workflows.Steps;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Hosting;
 using Masterplan.Runtime.Runs;
 using Masterplan.Runtime.Store;
+using Masterplan.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -35,7 +36,7 @@ internal sealed class TestHost : IAsyncDisposable
 
     public FakeKubernetes Kubernetes { get; } = new();
 
-    public Etcd.ScriptedNode Node { get; } = new();
+    public ScriptedNode Node { get; } = new();
 
     public ProbeScript Script { get; } = new();
 
@@ -150,7 +151,7 @@ internal sealed class TestHost : IAsyncDisposable
         .AddSingleton<ISecretStore, MemorySecrets>()
         .AddSingleton<CertificateFactory>()
         .AddSingleton<IClusterRuns>(Runs)
-        .AddWorkflowRuntime(new RuntimeOptions { DatabasePath = Path.Combine(folder.FullName, "masterplan.db"), MaxConcurrency = 4, Frames = Safeguards.FramesOf, InheritedInput = ClusterScope.InheritedInput })
+        .AddWorkflowRuntime(new RuntimeOptions { DatabasePath = Path.Combine(folder.FullName, "masterplan.db"), MaxConcurrency = 4, Frames = Activities.Frames.Safeguards.FramesOf, InheritedInput = ClusterScope.InheritedInput })
         .AddTables<ClusterDatabase>()
         .AddActivities(typeof(LaunchCoreOsNode).Assembly)
         .AddActivities(typeof(TestHost).Assembly)

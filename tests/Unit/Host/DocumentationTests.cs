@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Specs;
-using Masterplan.Activities.Tests;
 using Masterplan.Host.Commands;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Host.Tests;
 
@@ -101,7 +101,7 @@ public sealed partial class DocumentationTests
 
     [Fact]
     public void The_example_of_an_activity_compiles() =>
-        Text("CONTRIBUTING.md").ShouldContain(Text("tests/Activities.Tests/Kubernetes/WaitForLabel.cs").Split("namespace Masterplan.Activities.Tests.Kubernetes;\n\n")[1]);
+        Text("CONTRIBUTING.md").ShouldContain(Text("tests/Unit/Activities/Kubernetes/WaitForLabel.cs").Split("namespace Masterplan.Activities.Tests.Kubernetes;\n\n")[1]);
 
     /// <summary>Words that make readers stop: the field has plainer ones.</summary>
     [Fact]

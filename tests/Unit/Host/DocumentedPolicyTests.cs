@@ -2,8 +2,7 @@ using System.Reflection;
 using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Tests;
-using Masterplan.Host.Setup;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Host.Tests;
 
@@ -57,6 +56,8 @@ public sealed partial class DocumentedPolicyTests
         PrivateNetworkApi.AttachAsync attach-instance-to-private-network
         PrivateNetworkApi.DetachAsync detach-instance-from-private-network
         BlockStorageApi.ListAsync list-block-storage-volumes
+        BlockStorageApi.FindAsync get-block-storage-volume
+        BlockStorageApi.FindSnapshotAsync get-block-storage-snapshot
         BlockStorageApi.DetachAsync detach-block-storage-volume
         BlockStorageApi.DeleteAsync delete-block-storage-volume
         BlockStorageApi.ListSnapshotsAsync list-block-storage-snapshots
@@ -78,7 +79,8 @@ public sealed partial class DocumentedPolicyTests
     public void The_documented_policy_allows_exactly_what_the_program_calls()
     {
         var operations = Operations.Split('\n').Select(line => line.Split(' ')).ToDictionary(pair => pair[0], pair => pair[1]);
-        var called = new[] { typeof(Activities.Steps.DurableActivity).Assembly, typeof(DataFolder).Assembly }.SelectMany(Calls);
+        string[] program = ["Masterplan.Activities", "Masterplan.Operations", "Masterplan.Server", "masterplan"];
+        var called = program.Select(Assembly.Load).SelectMany(Calls);
         var allowed = Expressions().Matches(File.ReadAllText(Repository.PathOf("docs", "exoscale.md"))).SelectMany(match => match.Groups[1].Value.Split(", ")).Select(name => name.Trim('\''));
         allowed.ShouldBe(called.Select(method => operations.GetValueOrDefault(method, method)).Distinct(), ignoreOrder: true);
     }

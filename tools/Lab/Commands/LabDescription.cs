@@ -66,7 +66,7 @@ internal sealed record LabDescription(string Name, int Process, string Network)
     public static async Task<bool> TryClaimAsync(string name)
     {
         Directory.CreateDirectory(Folder, (UnixFileMode)Convert.ToInt32("700", 8));
-        await using var turn = await Turn.TakeAsync($"{Folder}/lock");
+        await using var fileLock = await FileLock.TakeAsync($"{Folder}/lock");
         if (Find(name) is not null)
             return false;
         new LabDescription(name, System.Environment.ProcessId, Switch.Name).Write();

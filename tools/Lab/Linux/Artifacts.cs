@@ -12,8 +12,8 @@ namespace Masterplan.Lab.Linux;
 /// </summary>
 internal sealed class Artifacts(string folder)
 {
-    /// <summary>The version in Flatcar 4757.</summary>
-    private const string FlatcarContainerd = "2.2.5";
+    /// <summary>The version in Flatcar 4757.2.4.</summary>
+    private const string FlatcarContainerd = "2.3.5";
     private const string ContainerdReleases = "https://github.com/containerd/containerd/releases/download";
 
     /// <summary>The version in Flatcar 4757.</summary>

@@ -30,7 +30,7 @@ internal sealed class BaseImage
         var folder = Path.Combine(Cache, Hash(text + key + string.Join('\n', arguments)));
         Directory.CreateDirectory(Cache);
         // Two labs may want it at the same moment: who comes second finds it made.
-        await using var turn = await Turn.TakeAsync($"{folder}.lock");
+        await using var fileLock = await FileLock.TakeAsync($"{folder}.lock");
         if (!Directory.Exists(folder))
             await BuildAsync("The nodes' disk could not be built", [$"{recipe}/build", $"{folder}.unfinished", .. arguments], folder);
         return folder;

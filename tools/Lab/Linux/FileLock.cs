@@ -1,7 +1,7 @@
 namespace Masterplan.Lab.Linux;
 
 /// <summary>One lab at a time: a lock file, which the kernel releases when its holder ends, however that is.</summary>
-internal static class Turn
+internal static class FileLock
 {
     public static async Task<IAsyncDisposable> TakeAsync(string path)
     {

@@ -43,7 +43,7 @@ internal sealed class PackedFolder(string folder)
         var key = KeyOf([.. wanted, .. standIns.Values]);
 
         Directory.CreateDirectory(Path.GetDirectoryName(_folder)!);
-        await using var turn = await Turn.TakeAsync($"/run/masterplan-lab-pack-{BaseImage.Hash(_folder)}.lock");
+        await using var fileLock = await FileLock.TakeAsync($"/run/masterplan-lab-pack-{BaseImage.Hash(_folder)}.lock");
         if (IsComplete(key))
             return;
 

@@ -12,7 +12,7 @@ internal sealed class Volumes(LabFolder lab)
     /// <summary>A snapshot shows one instant of the disk, without the writes in the node's memory.</summary>
     public async Task CopyAsync(Guid source, Guid copy, IEnumerable<LinuxNode> nodes)
     {
-        await using var turn = await Turn.TakeAsync($"{folder}/copy.lock");
+        await using var fileLock = await FileLock.TakeAsync($"{folder}/copy.lock");
         var holders = nodes.Where(node => File.Exists($"{node.Disks}/{DiskOf(source)}")).ToList();
         await Task.WhenAll(holders.Select(node => node.PauseAsync(true)));
         try

@@ -21,6 +21,7 @@ public sealed class VerifyBackup : DrillActivity, IPreviewed
         var began = scope.Clock.GetTimestamp();
         var id = scope.Context.Get(Backup) is { Length: > 0 } named ? named : EtcdBackups.Latest;
         var backup = await scope.Service<EtcdBackups>().FindAsync(scope.Cluster, id, scope.CancellationToken);
+        BackupUses.Reserve(scope, backup.Id);
         using var source = new BackupSource(scope, backup);
         try
         {

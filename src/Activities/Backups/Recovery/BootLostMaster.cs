@@ -1,7 +1,9 @@
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Health;
+using Masterplan.Activities.Provisioning;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Repair;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Exoscale.Instances;
 
@@ -10,7 +12,7 @@ namespace Masterplan.Activities.Recovery;
 [Activity("Masterplan", "Repair",
     "Starts or reboots the master that this run has chosen to repair, and waits up to five minutes until it is Ready.",
     DisplayName = "Boot lost master")]
-public sealed class BootLostMaster : CloudNodeActivity
+public sealed class BootLostMaster : CloudNodeActivity, IPreviewed
 {
     private const string HasBootedProperty = "HasBooted";
 
@@ -33,6 +35,9 @@ public sealed class BootLostMaster : CloudNodeActivity
         return CloudStep.Settled;
     }
 
+    Task IPreviewed.PreviewAsync(ClusterScope scope) =>
+        scope.DescribeAsync($"If the run has chosen '{NodeOf(scope)}' for a repair, its machine is started or rebooted.");
+
     private static async Task<CloudStep> BootAsync(ClusterScope scope, PlannedNode node)
     {
         if (await new DamageSurvey(scope).FindInstanceAsync(node.Name) is not { State: not InstanceState.Error } instance)
@@ -45,7 +50,7 @@ public sealed class BootLostMaster : CloudNodeActivity
             return CloudStep.Settled;
 
         var step = isStopped
-            ? await LaunchCoreOsNode.StartAsync(scope, node, instance.Id)
+            ? await InstanceLaunch.StartAsync(scope, node, instance.Id)
             : await CloudStep.ChangeAsync(scope, Change.Of(Verbs.Reboot, Subjects.Instance, node.Name),
                 () => scope.Cloud.Instances.RebootAsync(instance.Id, scope.CancellationToken));
         if (step.Changes.Count == 0)

@@ -2,6 +2,7 @@ using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Provisioning;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Repair;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Exoscale.Instances;
 
@@ -11,7 +12,7 @@ namespace Masterplan.Activities.Recovery;
     "Deletes the machine of the master that this run has chosen to repair. "
     + "Before each request, it checks the master, its peers, the quota and the limit of one replacement a day.",
     DisplayName = "Delete lost master")]
-public sealed class DeleteLostMaster : CloudNodeActivity
+public sealed class DeleteLostMaster : CloudNodeActivity, IPreviewed
 {
     [Output(DisplayName = "Replace", Description = "Whether the machine is gone, and may get a successor.")]
     public Output<bool> Replace { get; set; } = default!;
@@ -28,6 +29,9 @@ public sealed class DeleteLostMaster : CloudNodeActivity
         scope.Context.Set(Replace, mayReplace && instance is null);
         return mayReplace && instance is not null ? await DeleteInstance.AdvanceAsync(scope, instance) : CloudStep.Settled;
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) =>
+        scope.DescribeAsync($"If the run has chosen '{NodeOf(scope)}' for a repair and it does not boot, its machine is deleted.");
 
     private static async Task<bool> DecideAsync(ClusterScope scope, PlannedNode node, RepairRecord record, Instance? instance)
     {

@@ -7,6 +7,7 @@ using Masterplan.Exoscale.Instances;
 namespace Masterplan.Activities.Recovery;
 
 [Activity("Masterplan", "Recovery", "Powers a lost master off, so that it cannot return with old data.", DisplayName = "Fence master")]
+[Needs(Need.Master)]
 public sealed class FenceMaster : CloudNodeActivity, IPreviewed, IDisruptsNode
 {
     protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node) =>

@@ -176,7 +176,7 @@ internal sealed class RecordsAdoption(ClusterScope scope)
             return;
 
         await scope.Registry.SetVersionAsync(scope.Cluster, KubernetesVersion.Parse(versions.Single()), scope.CancellationToken);
-        scope.Service<ClaimBook>().Delete(new(scope.Cluster, ClaimKinds.Upgrade));
+        scope.Service<ReservationBook>().Delete(new(scope.Cluster, ReservationKinds.Upgrade));
         scope.Warn($"The nodes run {versions.Single()}. That version is recorded now, without a way back to {recorded}.");
     }
 }

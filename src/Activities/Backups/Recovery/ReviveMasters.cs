@@ -1,4 +1,6 @@
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Provisioning;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Exoscale.Instances;
@@ -49,7 +51,7 @@ public sealed class ReviveMasters : CloudActivity, IPreviewed
 
         damage = damage.AfterStarts();
         if (damage.NeedsRestore)
-            await DataLoss.OfEtcd(scope, "the newest data of its masters or backups").ConfirmAsync(scope);
+            await ConfirmRebuildAsync(scope, damage);
 
         scope.Context.Set(Lost, damage.Lost);
         scope.Context.Set(Dead, damage.With(MasterState.Silent));
@@ -59,6 +61,22 @@ public sealed class ReviveMasters : CloudActivity, IPreviewed
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
+
+    /// <summary>A later step chooses the newer of both sources.</summary>
+    private static async Task ConfirmRebuildAsync(ClusterScope scope, Damage damage)
+    {
+        var sources = new List<Loss>();
+        if (damage.With(MasterState.Alive).Count > 0)
+            sources.Add(EtcdLosses.BeyondSurvivors(scope.Cluster));
+        if (await ChooseNewestData.FindBackupAsync(scope) is { } backup)
+        {
+            BackupUses.Reserve(scope, backup.Id);
+            var text = $"If no master has newer data, the cluster returns to backup {backup.Id}, and loses later changes.";
+            sources.Add(EtcdLosses.Since(scope.Cluster, backup.Id) with { Text = text });
+        }
+
+        await DataLoss.OfEtcd(scope.Cluster, sources).ConfirmAsync(scope);
+    }
 
     private static string WarningAbout(string stopped) =>
         $"If '{stopped}' does not answer five minutes after its start, its machine is replaced. "
@@ -73,7 +91,7 @@ public sealed class ReviveMasters : CloudActivity, IPreviewed
         {
             InstanceState.Stopping when scope.Preview is null => CloudStep.Waiting($"Instance '{master}' is stopping"),
             InstanceState.Stopped or InstanceState.Stopping =>
-                await LaunchCoreOsNode.StartAsync(scope, scope.Plan.Node(master), instance.Id),
+                await InstanceLaunch.StartAsync(scope, scope.Plan.Node(master), instance.Id),
             InstanceState.Running when !hadItsChance => await CloudStep.ChangeAsync(
                 scope, Change.Of(Verbs.Reboot, Subjects.Instance, master),
                 () => scope.Cloud.Instances.RebootAsync(instance.Id, scope.CancellationToken)),

@@ -1,6 +1,7 @@
 using Masterplan.Activities.Backups;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 
 namespace Masterplan.Activities.Undeletion;
 
@@ -24,6 +25,16 @@ internal sealed record ClaimSwap(SavedObject Claim, List<JsonObject> Pods, strin
         where !pod.Strings("metadata.ownerReferences.controller").Contains("true")
         where pod.String("status.phase") is not ("Succeeded" or "Failed")
         select pod.String("metadata.name");
+
+    public Loss Loss
+    {
+        get
+        {
+            var copy = HasData ? $"A copy stays on the volume '{Volume}'." : "Its volume was deleted.";
+            var text = $"Claim {Claim.Namespace}/{Claim.Name} loses its newer changes. {copy}";
+            return new(LossKind.ClaimChanges, $"{Volume}/{Claim.Backup}", text);
+        }
+    }
 
     private string Volume => ClaimFate.VolumeOf(Claim.Content);
 
@@ -58,13 +69,12 @@ internal sealed record ClaimSwap(SavedObject Claim, List<JsonObject> Pods, strin
             await scope.ChangeAsync([change], () => api.PatchAsync(path, patch, token));
         }
 
-        var copy = HasData ? $"A copy stays on the volume '{Volume}'." : "Its volume was deleted.";
-        scope.Preview?.Losses.Enqueue($"Claim {id} loses its newer changes. {copy}");
         await DeleteAsync(Claim.Content, Claim.Resource.Kind, SavedObject.Claims);
         foreach (var pod in Pods)
         {
             var name = pod.String("metadata.name");
-            scope.Preview?.Losses.Enqueue($"Pod {Claim.Namespace}/{name} stops, and loses its temporary files.");
+            var loss = $"Pod {Claim.Namespace}/{name} stops, and loses its temporary files.";
+            scope.Preview?.Losses.Enqueue(new(LossKind.PodData, $"{Claim.Namespace}/{name}", loss));
             await DeleteAsync(pod, "Pod", "pods");
         }
 

@@ -1,9 +1,11 @@
-using Masterplan.Activities.Claims;
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
+using Masterplan.Exoscale;
 
 namespace Masterplan.Activities.Undeletion;
 
@@ -12,6 +14,8 @@ namespace Masterplan.Activities.Undeletion;
     DisplayName = "Undelete objects")]
 public sealed class UndeleteObjects : ClusterActivity, IPreviewed
 {
+    private const string StopsPodsProperty = "StopsPods";
+
     [Input(DisplayName = "Namespace", Description = "The objects' namespace; empty for objects that have none.")]
     public Input<string> Namespace { get; set; } = new("");
 
@@ -36,7 +40,21 @@ public sealed class UndeleteObjects : ClusterActivity, IPreviewed
         DisplayName = "Bucket", Description = "The address of the bucket that has the backup. Also needs an admin.")]
     public Input<string> Bucket { get; set; } = new("");
 
+    /// <summary>Stopped pods need the cloud for their new volumes, so the step outlasts any outage after it has stopped them.</summary>
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
+    {
+        try
+        {
+            return await AdvanceAsync(scope);
+        }
+        catch (ExoscaleException outage) when (outage.IsTransient && scope.Context.GetProperty<bool>(StopsPodsProperty))
+        {
+            RenewDeadline(scope.Context);
+            return Progress.NotYet($"The stopped pods wait for Exoscale's API: {outage.Message}");
+        }
+    }
+
+    private async Task<Progress> AdvanceAsync(ClusterScope scope)
     {
         var api = await scope.AnyApiServerAsync();
         var reader = scope.Service<BackupReader>();
@@ -48,6 +66,8 @@ public sealed class UndeleteObjects : ClusterActivity, IPreviewed
         var backups = string.Join(", ", saved.Backups);
         if (saved.OtherCluster is { } other)
             backups += $" of cluster '{other.Name}', with its Secrets";
+
+        saved.Backups.ForEach(backup => BackupUses.Reserve(scope, backup, saved.OtherCluster?.Name));
 
         // A backup that is taken from now on has only a part of the objects. The choice must outlast a retry.
         if (scope.Preview is null && chosen is null)
@@ -109,12 +129,7 @@ public sealed class UndeleteObjects : ClusterActivity, IPreviewed
         if (plan is { Terminating: { } terminating, Swaps: [] })
             return Progress.NotYet($"{terminating} is still being deleted");
 
-        if (plan.Swaps.Count > 0)
-        {
-            var claims = string.Join(", ", plan.Swaps.Select(swap => swap.Claim));
-            var loss = new DataLoss("Revert claims", $"These lose their changes since the backup: {claims}.");
-            await loss.ConfirmAsync(scope);
-        }
+        await new DataLoss("Revert claims", plan.Swaps.ConvertAll(swap => swap.Loss)).ConfirmAsync(scope);
 
         var restoring = await CloudActivity.ConvergeAsync(
             scope, () => RestoredVolume.AdvanceAsync(scope, api, plan.Restored));
@@ -122,8 +137,11 @@ public sealed class UndeleteObjects : ClusterActivity, IPreviewed
             return restoring;
         if (plan.Swaps is not [var first, ..])
             return null;
-        if (scope.Preview is null && ServiceGap.Open(scope.Context, "Claims change their volumes") is { } opening)
-            return opening;
+
+        scope.Context.SetProperty(StopsPodsProperty, true);
+        var hold = scope.Preview is null ? new ServiceGap(scope.Context).Open("Claims change their volumes") : Progress.Done;
+        if (!hold.IsDone)
+            return hold;
 
         // A pod that restarts between two swaps cannot run, because its first claim is ending.
         foreach (var swap in plan.Swaps)

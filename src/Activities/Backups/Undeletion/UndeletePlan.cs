@@ -3,6 +3,7 @@ using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Undeletion;
@@ -64,6 +65,7 @@ internal sealed class UndeletePlan
         if (saved.OtherCluster is not null)
             plan.SeparateFromSource();
 
+        await plan.WarnOfNewAddressesAsync();
         await plan.FindVolumesAsync(api, saved);
         await plan.FindSwapsAsync(api, saved);
         plan.StopSetsWithoutVolumes();
@@ -92,6 +94,22 @@ internal sealed class UndeletePlan
         {
             if (await api.GetAsync(related.Path, token) is null)
                 LeaveOut(related, "it is cluster-wide, and may have been deleted on purpose");
+        }
+    }
+
+    /// <summary>The elastic IP of a deleted Service is released within seconds, and Exoscale never gives it out again on request.</summary>
+    private async Task WarnOfNewAddressesAsync()
+    {
+        var held = await _scope.HeldAsync();
+        foreach (var service in Missing.Where(one => one.Resource.Name == "services" && one.Content.String("spec.type") == "LoadBalancer"))
+        {
+            var reserved = held.FirstOrDefault(entry => entry.Name == _scope.Plan.ServiceIpPrefix + service.Id)?.Address;
+            var earlier = service.Content.Strings("status.loadBalancer.ingress.ip").FirstOrDefault();
+            if (reserved is not null && (earlier is null || earlier == reserved))
+                continue;
+
+            var former = earlier is null ? "" : $" instead of {earlier}";
+            Warnings.Add($"{service} gets a new public address{former}. Update the DNS records and firewalls that name it.");
         }
     }
 
@@ -196,6 +214,7 @@ internal sealed class UndeletePlan
             GrownGib = sources.LargestGib(claim, snapshot),
         };
         Restored.Add(restored);
+        BackupUses.Reserve(_scope, snapshot.Backup);
         if (!_outdated.TryGetValue(claim, out var live) || HasVolume(live))
             Missing.Add(restored.Claim);
 

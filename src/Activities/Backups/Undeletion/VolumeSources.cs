@@ -1,7 +1,9 @@
 using Masterplan.Activities.Backups;
 using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Exoscale.BlockStorage;
 
 namespace Masterplan.Activities.Undeletion;
@@ -27,9 +29,15 @@ internal sealed record VolumeSources(
         if (!isAnyInCloud || fate is VolumeFate.InOtherZone or VolumeFate.WithoutDriver)
             return new(live, [], []) { ForeignFate = fate };
 
-        var listed = await scope.Cloud.BlockStorage.ListAsync(scope.CancellationToken);
+        var wanted = BoundClaim.CloudIdsOf(saved.Volumes.Select(volume => volume.Content));
+        var held = BoundClaim.CloudIdsOf(live.Where(volume => saved.Objects.Exists(one => one.Id == ClaimFate.HolderOf(volume))));
+        var listed = await CloudLists.VolumesAsync(scope, wanted.Union(held));
         var staying = listed.Where(volume => volume.State != VolumeState.Deleting);
-        var all = await scope.Cloud.BlockStorage.ListSnapshotsAsync(scope.CancellationToken);
+
+        var backups = await scope.Service<EtcdBackups>().ListAsync(saved.OtherCluster?.Name ?? scope.Cluster, scope.CancellationToken);
+        var recorded = backups.SelectMany(backup => wanted.SelectMany(backup.SnapshotsOf));
+        var named = listed.IntersectBy(wanted, volume => volume.Id).SelectMany(volume => volume.SnapshotIds);
+        var all = await CloudLists.SnapshotsAsync(scope, recorded.Union(named));
         var snapshots = BackupSnapshot.Among(saved.OtherCluster ?? scope.Plan, all);
         return new(live, [.. staying], snapshots) { ForeignFate = fate };
     }

@@ -29,9 +29,9 @@ public sealed class BeginRotationStage : ClusterActivity, IPreviewed
             await PrepareAsync(scope, stage, rotation);
             var before = stage == RotationStage.Trust ? scope.Secrets.NewRotation(scope.Cluster) : rotation!;
             rotation = before with { Began = before.Began.Append(new(stage, scope.Clock.GetUtcNow())).ToDictionary() };
+            await scope.StoreAsync(RecordChanges.Stage(stage), () => scope.Secrets.SaveRotation(scope.Cluster, rotation));
         }
 
-        scope.Secrets.SaveRotation(scope.Cluster, rotation!);
         await IssueCertificate.IssueAsync(scope, node: "", IssueCertificate.UsualRenewBefore);
 
         // Later stages make up for a skipped step.

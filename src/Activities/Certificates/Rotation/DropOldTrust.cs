@@ -10,7 +10,7 @@ namespace Masterplan.Activities.Rotation;
 [Activity("Masterplan", "Certificates",
     "Removes rotated authorities from the ConfigMap that aggregated APIs trust, and has old tokens in Secrets issued again.",
     DisplayName = "Drop old trust")]
-public sealed class DropOldTrust : ClusterActivity, IUnplanned
+public sealed class DropOldTrust : ClusterActivity, IPreviewed
 {
     /// <summary>API servers add their authorities to it, and remove only expired ones.</summary>
     private const string ConfigMap = "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication";
@@ -20,6 +20,9 @@ public sealed class DropOldTrust : ClusterActivity, IUnplanned
         await DropAsync(scope);
         return Progress.Done;
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) =>
+        scope.DescribeIfDrawnAsync("After a rotation, aggregated APIs stop trusting the old authorities, and old tokens are replaced.");
 
     internal static async Task DropAsync(ClusterScope scope)
     {

@@ -17,15 +17,15 @@ public sealed class PlanRotation : ClusterActivity, IPreviewed
     [Output(DisplayName = "Stages", Description = "Of trust, issue, serve, drop and done.")]
     public Output<ICollection<string>> Stages { get; set; } = default!;
 
-    protected override Task<Progress> AttemptAsync(ClusterScope scope)
+    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var leak = scope.Context.Get(Leak) ?? "";
         var stages = Check(scope, scope.Context.Get(Complete), leak);
-        if (leak.Length > 0 && scope.Secrets.FindRotation(scope.Cluster) is { } last)
-            scope.Secrets.SaveRotation(scope.Cluster, last with { IsLeaked = true });
+        if (leak.Length > 0 && scope.Secrets.FindRotation(scope.Cluster) is { IsLeaked: false } last)
+            await scope.StoreAsync(RecordChanges.Leak, () => scope.Secrets.SaveRotation(scope.Cluster, last with { IsLeaked = true }));
 
         scope.Context.Set(Stages, stages.ConvertAll(stage => $"{stage}".ToLowerInvariant()));
-        return Task.FromResult(Progress.Done);
+        return Progress.Done;
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);

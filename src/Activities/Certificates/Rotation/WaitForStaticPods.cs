@@ -12,6 +12,6 @@ public sealed class WaitForStaticPods : NodeActivity, IUnplanned
     {
         var desired = await scope.ConfigurationAsync(name);
         await using var node = await scope.OpenAsync(name);
-        return await StaticPodChange.WaitAsync(scope, node, desired.StaticPods) ?? Progress.Done;
+        return await StaticPodChange.WaitAsync(scope, node, desired.StaticPods);
     }
 }

@@ -13,6 +13,7 @@ namespace Masterplan.Activities.Cloud;
     "Attaches a node to the private networks of its cluster and pool, "
         + "and detaches it from those that the pool had before.",
     DisplayName = "Attach private networks")]
+[Needs(Need.Machine)]
 public sealed class AttachPrivateNetworks : CloudNodeActivity, IPreviewed
 {
     protected override Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node) =>
@@ -20,7 +21,7 @@ public sealed class AttachPrivateNetworks : CloudNodeActivity, IPreviewed
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
-    private static async Task<CloudStep> AdvanceAsync(ClusterScope scope, PlannedNode node)
+    internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, PlannedNode node)
     {
         await using var machine = await scope.OpenAsync(node.Name);
         // Somebody else may have attached other networks, which stay.

@@ -1,4 +1,3 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Drains;
 using Masterplan.Activities.Ingress;
 using Masterplan.Activities.Interlocks;
@@ -7,6 +6,7 @@ using Masterplan.Activities.Lifecycle.Masters;
 using Masterplan.Activities.Masters;
 using Masterplan.Activities.Provisioning;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
@@ -42,7 +42,7 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
         if (scope.Context.Get(ForTeardown))
         {
             Protection.Guard(scope.Plan.Spec, "A teardown");
-            await DataLoss.OfTeardown(scope).ConfirmAsync(scope);
+            await DataLoss.OfTeardown(scope.Cluster).ConfirmAsync(scope);
         }
 
         // The ledger's instance counts under any name.
@@ -82,11 +82,12 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
     private static async Task HandOverAsync(ClusterScope scope, string master)
     {
         const string StopsProperty = "StopsApiServer";
-        await scope.Interlock.PassAsync(scope, [Deleting(master)]);
+        var handover = new StepTimer(scope.Context, LeavingProperty);
+        await PassInterlockAsync(scope, master, handover);
         if (await ServesApiAsync(scope, master))
             scope.Context.SetProperty(StopsProperty, true);
 
-        var isPatient = TimeSinceFirst(scope.Context, LeavingProperty) < HandoverPatience;
+        var isPatient = handover.Measure() < HandoverPatience;
         if (scope.Context.GetProperty<bool>(StopsProperty))
             await TryAsync(StopApiServerAsync);
         await TryAsync(() => EtcdLeadership.HandOverFromPeerAsync(scope, master));
@@ -110,10 +111,24 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
         }
     }
 
+    /// <summary>A wait at the interlock must not use up the time for the handover.</summary>
+    private static async Task PassInterlockAsync(ClusterScope scope, string master, StepTimer handover)
+    {
+        try
+        {
+            await scope.Interlock.PassAsync(scope, [Deleting(master)]);
+        }
+        catch (NotYetException)
+        {
+            handover.Reset();
+            throw;
+        }
+    }
+
     private static async Task<bool> ServesApiAsync(ClusterScope scope, string master) =>
         await scope.NodeAsync(master) is { ConfiguredAt: not null }
         && await scope.FindInstanceAsync(master) is { SshAddress: not null }
-        && await scope.WaitForApiServerAsync(master) is null;
+        && (await scope.WaitForApiServerAsync(master)).IsDone;
 
     private async Task<CloudStep> WithdrawAsync(ClusterScope scope, Guid? instance) =>
         scope.Context.Get(ForTeardown)

@@ -1,6 +1,6 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Lifecycle.Masters;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 using Masterplan.Exoscale;
@@ -13,6 +13,7 @@ namespace Masterplan.Activities.Cloud;
 [Activity("Masterplan", "Cloud",
     "Deletes the cluster's resources of one kind. Keeps resources that another cluster uses too.",
     DisplayName = "Delete cloud resources")]
+[Needs(Need.DeletedMachines)]
 public sealed class DeleteResources : CloudActivity, IPreviewed, IMayBeExempt
 {
     [Required]
@@ -44,8 +45,10 @@ public sealed class DeleteResources : CloudActivity, IPreviewed, IMayBeExempt
         var (kind, onlyUnplanned) = (scope.Context.Get(Kind) ?? "", scope.Context.Get(OnlyUnplanned));
         if (!onlyUnplanned)
             Protection.Guard(scope.Plan.Spec, $"The deletion of every {kind}");
-        if (!onlyUnplanned || kind is ResourceKinds.Volume or ResourceKinds.VolumeSnapshot)
-            await DataLoss.OfTeardown(scope).ConfirmAsync(scope);
+        if (kind is ResourceKinds.Volume or ResourceKinds.VolumeSnapshot)
+            await ClusterVolumes.ConfirmDeletionAsync(scope);
+        else if (!onlyUnplanned)
+            await DataLoss.OfTeardown(scope.Cluster).ConfirmAsync(scope);
 
         return await AdvanceAsync(scope, kind, onlyUnplanned);
     }

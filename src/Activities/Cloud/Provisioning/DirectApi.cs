@@ -110,8 +110,8 @@ internal static class DirectApi
     {
         if (scope.Preview is { } preview)
         {
-            preview.Losses.Enqueue(
-                $"The address {ip.Ip} of the API is released. Every kubeconfig that names it stops working.");
+            var text = $"The address {ip.Ip} of the API is released. Every kubeconfig that names it stops working.";
+            preview.Losses.Enqueue(new(LossKind.Address, $"{ip.Id}", text));
             await ReportUsersAsync(scope);
         }
 

@@ -1,9 +1,10 @@
 using System.Net;
-using Masterplan.Activities.Claims;
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
@@ -315,11 +316,8 @@ public sealed class PreflightCloud : ClusterActivity, IPreviewed
             throw LostMasters.Refusal(scope.Cluster, $"{which}: {string.Join(", ", lost)}.", areAllLost);
         }
 
-        await DataLoss.OfEtcd(scope, "an empty etcd").ConfirmAsync(scope);
-        if (scope.Preview is { } preview)
-            preview.Losses.Enqueue(
-                "The cluster starts empty, without its objects. Its backups are kept until the teardown.");
-        else
+        await DataLoss.OfEtcd(scope.Cluster, EtcdLosses.Everything(scope.Cluster)).ConfirmAsync(scope);
+        if (scope.Preview is null)
             scope.Service<EtcdBackups>().KeepPresent(scope.Cluster);
         foreach (var master in built)
             await scope.RememberAsync(

@@ -1,9 +1,7 @@
 using Masterplan.Activities.Ingress;
-using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Provisioning;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
 using Masterplan.Exoscale.ElasticIps;
 
 namespace Masterplan.Activities.Cloud;
@@ -66,44 +64,4 @@ public sealed class ReserveElasticIp : CloudActivity, IPreviewed
         StrikesFail = 2,
         TlsSkipVerify = true,
     };
-}
-
-[Activity("Masterplan", "Cloud", "Attaches the elastic IP to a master.", DisplayName = "Attach elastic IP")]
-public sealed class AttachElasticIp : CloudNodeActivity, IPreviewed
-{
-    protected override Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node) =>
-        AdvanceAsync(scope, node);
-
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
-
-    private static async Task<CloudStep> AdvanceAsync(ClusterScope scope, PlannedNode node)
-    {
-        if (await scope.ElasticIpAsync() is "")
-        {
-            await DirectApi.ReportNewMasterAsync(scope, node);
-            return CloudStep.Settled;
-        }
-
-        var instance = await scope.FindInstanceAsync(node.Name);
-        var ip = await scope.FindAsync(ResourceKinds.ElasticIp, scope.Plan.ElasticIpDescription);
-        if (instance?.ResourceId is null || ip?.ResourceId is null)
-            return CloudStep.Waiting($"Instance '{node.Name}' or the elastic IP does not exist yet");
-        var current = await CloudResources.InstanceAsync(scope, instance);
-        var id = Guid.Parse(ip.ResourceId);
-        if (current.ElasticIps.Any(attached => attached.Id == id))
-            return CloudStep.Settled;
-
-        // A new address needs new certificates on every master, so the masters come first.
-        if (scope.Preview is null && await scope.Cloud.ElasticIps.FindAsync(id, scope.CancellationToken) is null)
-        {
-            scope.Warn(
-                $"The elastic IP {ip.Address} was deleted. "
-                + $"For a new one, run: masterplan bootstrap {scope.Cluster}");
-            return CloudStep.Settled;
-        }
-
-        return await CloudStep.ChangeAsync(
-            scope, Change.Of(Verbs.Attach, Subjects.ElasticIp, Subjects.OfApi, node.Name),
-            () => scope.Cloud.ElasticIps.AttachAsync(id, current.Id, scope.CancellationToken));
-    }
 }

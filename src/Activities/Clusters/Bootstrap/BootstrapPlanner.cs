@@ -1,7 +1,7 @@
 using Masterplan.Activities.Bootstrap;
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Plans;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;

@@ -26,6 +26,10 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
         DefaultValue = 0)]
     public Input<int> Workers { get; set; } = new(0);
 
+    [Input(DisplayName = "More workers", DefaultValue = 0,
+        Description = "How many workers to add to those that are built. Use it instead of a total.")]
+    public Input<int> MoreWorkers { get; set; } = new(0);
+
     [Input(DisplayName = "Pool", Description = "The workers' pool; empty takes the pool 'worker'.")]
     public Input<string> Pool { get; set; } = new("");
 
@@ -38,7 +42,7 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
     public Output<ICollection<string>> MasterNames { get; set; } = default!;
 
     [Output(DisplayName = "Workers",
-        Description = "The workers' names. If a total is given, only those that are not configured yet.")]
+        Description = "The workers' names. If a number is given, only those that are not configured yet.")]
     public Output<ICollection<string>> WorkerNames { get; set; } = default!;
 
     [Output(DisplayName = "Anti-affinity groups", Description = "The anti-affinity groups' names.")]
@@ -61,7 +65,7 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
         if (known is null && !TakesSpec(context))
             throw await registry.UnknownAsync(name, cancellationToken);
 
-        var next = Revise(context, known);
+        var next = await ReviseAsync(context, known, cancellationToken);
         if (known is null && context.GetService<IClouds>() is { } clouds)
             await UnrecordedCluster.RefuseAsync(clouds, new(next.Spec), cancellationToken);
 
@@ -71,6 +75,7 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
         if (AsksForChange(context))
         {
             var current = known?.ReadSpec().LastKnown;
+            await BackupLosses.ConfirmSpecAsync(new(context, new ClusterPlan(next.Spec), cancellationToken), current?.Backup);
             await PatchLeader.CheckAsync(registry, next.Spec, current, cancellationToken);
             if (current is not null)
                 await EtcdUpgrade.PrepareAsync(
@@ -79,13 +84,7 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
                 context.AddExecutionLogEntry("Warning", doubt);
         }
 
-        if (known?.Resolved != next.Resolved)
-        {
-            var planned = new ClusterScope(context, new ClusterPlan(next.Spec), cancellationToken);
-            await DriftReading.ExpectChangesAsync(planned, known?.ReadSpec().LastKnown);
-        }
-
-        await registry.AcceptAsync(next, cancellationToken);
+        await StoreAsync(new(context, new ClusterPlan(next.Spec), cancellationToken), known, next);
 
         if (known is not null && StoredSpec.SupportWarning(name, known.Version) is { } warning)
             context.AddExecutionLogEntry("Warning", warning);
@@ -94,13 +93,31 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
         return Progress.Done;
     }
 
+    private static async Task StoreAsync(ClusterScope planned, ClusterRow? known, ResolvedSpec next)
+    {
+        var current = known?.ReadSpec().LastKnown;
+        if (known?.Resolved != next.Resolved)
+            await DriftReading.ExpectChangesAsync(planned, current);
+
+        if (known?.Resolved != next.Resolved && Differs(current, next.Spec))
+            await planned.StoreAsync(RecordChanges.Spec, AcceptAsync);
+        else
+            await AcceptAsync();
+
+        Task AcceptAsync() => planned.Registry.AcceptAsync(next, planned.CancellationToken);
+    }
+
+    private static bool Differs(ClusterSpec? current, ClusterSpec next) => current is null || SpecChanges.Between(current, next).Count > 0;
+
     /// <summary>A step that asks for no change must keep the spec that the preview has by now.</summary>
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
         var (context, preview) = (scope.Context, scope.Preview!);
         var known = await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken);
         if (AsksForChange(context))
-            preview.Accept(preview.NextSpec ?? Revise(context, known).Spec);
+            preview.Accept(preview.NextSpec ?? (await ReviseAsync(context, known, scope.CancellationToken)).Spec);
+        if (Differs(preview.Stored, preview.Plan.Spec))
+            preview.RecordChanges.Enqueue(RecordChanges.Spec);
         if (preview.Stored is { } stored && await EtcdUpgrade.IsDueAsync(scope, stored, preview.Plan.Spec))
         {
             await scope.DescribeAsync(BackupEtcd.Effect);
@@ -114,7 +131,7 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
         if (AsksForChange(context) && preview.Stored is { SecondPerson: true } && !preview.Plan.Spec.SecondPerson)
             preview.Warnings.Enqueue("A second person must approve that `secondPerson` is switched off.");
 
-        await BackupLosses.ListOfSpecAsync(planned);
+        await BackupLosses.ConfirmSpecAsync(planned, preview.Stored?.Backup);
         await AnswerAsync(planned, known);
     }
 
@@ -123,27 +140,43 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
         context.Get(Spec) is { Length: > 0 } || Spec?.Expression?.Type is not (null or "Literal");
 
     private bool AsksForChange(ActivityExecutionContext context) =>
-        context.Get(Spec) is { Length: > 0 } || context.Get(Workers) != 0 || context.Get(AdoptDefaults);
+        context.Get(Spec) is { Length: > 0 } || CountsWorkers(context) || context.Get(AdoptDefaults);
 
-    private ResolvedSpec Revise(ActivityExecutionContext context, ClusterRow? known)
+    private bool CountsWorkers(ActivityExecutionContext context) => context.Get(Workers) != 0 || context.Get(MoreWorkers) != 0;
+
+    private async Task<ResolvedSpec> ReviseAsync(ActivityExecutionContext context, ClusterRow? known, CancellationToken cancellationToken)
     {
         var request = new SpecRequest(context.Get(Spec) ?? "")
         {
-            Workers = context.Get(Workers),
+            Workers = await TotalOfWorkersAsync(context, known, cancellationToken),
             Pool = context.Get(Pool),
             AdoptsDefaults = context.Get(AdoptDefaults),
         };
 
         var next = SpecRevision.Revise(known, ClusterOf(context), request);
-        EmulationFlags.Check(next.Spec, known, context.GetRequiredService<UpgradeClaims>());
+        EmulationFlags.Check(next.Spec, known, context.GetRequiredService<UpgradeRecords>());
         return next;
+    }
+
+    /// <summary>Only built workers count, so that a repeated attempt adds no further one.</summary>
+    private async Task<int> TotalOfWorkersAsync(ActivityExecutionContext context, ClusterRow? known, CancellationToken cancellationToken)
+    {
+        var more = context.Get(MoreWorkers);
+        if (more == 0)
+            return context.Get(Workers);
+        if (more < 0 || context.Get(Workers) != 0 || known is null)
+            throw new StepInputException("'More workers' must be above 0. It needs an existing cluster, and no total in 'Workers'.");
+
+        var pool = new ClusterPlan(known.ReadSpec().Spec).WorkersOf(context.Get(Pool)).Select(worker => worker.Name).ToList();
+        var built = pool.Intersect(await ConfiguredAsync(context, known.Name, cancellationToken));
+        return Math.Max(pool.Count, built.Count() + more);
     }
 
     private async Task AnswerAsync(ClusterScope scope, ClusterRow? known)
     {
         var (context, plan) = (scope.Context, scope.Plan);
         IEnumerable<string> configured = [];
-        if (context.Get(Workers) != 0)
+        if (CountsWorkers(context))
             configured = await ConfiguredAsync(context, plan.Name, scope.CancellationToken);
 
         context.Set(MasterNames, plan.Masters.Select(node => node.Name).ToList());

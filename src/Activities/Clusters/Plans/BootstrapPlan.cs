@@ -1,4 +1,5 @@
 using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Scopes;
 
 namespace Masterplan.Activities.Lifecycle.Planning;
 
@@ -10,8 +11,8 @@ public sealed record BootstrapPlan(
     IReadOnlyList<string> Losses,
     IReadOnlyList<string> Drift)
 {
-    /// <summary>Those of the losses that come before all others.</summary>
-    internal IReadOnlyList<string> DurableLosses { get; init; } = [];
+    /// <summary>The losses with their IDs.</summary>
+    internal IReadOnlyList<Loss> LossItems { get; init; } = [];
 
     /// <summary>The cloud resources that are missing, each as its kind and name.</summary>
     public IReadOnlyList<string> Created { get; init; } = [];

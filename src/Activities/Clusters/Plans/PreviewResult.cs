@@ -28,17 +28,21 @@ internal sealed class PreviewResult(Preview preview)
     {
         var created = preview.Assumed.Select(entry => (entry.Kind, entry.Name)).ToList();
         var onlyReverts = FindsReverts && created.Count == 0 && AsksForNothingNew();
-        var steps = new StepReader(preview, onlyReverts).Read(preview.Changes);
+        var steps = new StepReader(preview, onlyReverts).Read(preview.RecordChanges.Concat(preview.Changes));
 
         var deleted = preview.Deleted.Select(machine => machine.Name).ToList();
         created.RemoveAll(resource => resource.Kind == ResourceKinds.Instance && deleted.Contains(resource.Name));
         var inPlanOrder = preview.Plan.Resources.Intersect(created).Union(created);
-        var losses = deleted.Except(KnownLosses).Select(LossOf).Concat(preview.Losses);
+        var losses = deleted.Except(KnownLosses).Select(LossOf)
+            .Concat(preview.Losses)
+            .DistinctBy(loss => loss.Text)
+            .OrderByDescending(loss => loss.IsStoredData)
+            .ToList();
         var unreached = preview.Unreached.Select(silent => $"{silent.Key}: {silent.Value}");
 
-        return new(steps, [.. preview.DurableLosses.Union(losses)], [.. preview.Drift.Distinct()])
+        return new(steps, losses.ConvertAll(loss => loss.Text), [.. preview.Drift.Distinct()])
         {
-            DurableLosses = [.. preview.DurableLosses],
+            LossItems = losses,
             Created = [.. inPlanOrder.Select(resource => $"{resource.Kind} {resource.Name}")],
             Replaced = deleted.FindAll(preview.GetsNewMachine),
             Workloads = workloads,
@@ -56,7 +60,9 @@ internal sealed class PreviewResult(Preview preview)
         && SpecChanges.Between(stored, preview.Plan.Spec).Count == 0
         && !preview.Unsaved.HasChanges;
 
-    private string LossOf(string machine) => preview.GetsNewMachine(machine)
-        ? $"Instance '{machine}' is drained and replaced, with everything on its disk."
-        : $"Instance '{machine}' is deleted with everything on its disk.";
+    private Loss LossOf(string machine)
+    {
+        var fate = preview.GetsNewMachine(machine) ? "is drained and replaced," : "is deleted";
+        return new(LossKind.Machine, machine, $"Instance '{machine}' {fate} with everything on its disk.");
+    }
 }

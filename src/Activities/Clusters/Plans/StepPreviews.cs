@@ -2,6 +2,7 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 using Masterplan.Exoscale;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Activities.Plans;
 
@@ -10,9 +11,13 @@ namespace Masterplan.Activities.Plans;
 /// </summary>
 internal sealed class StepPreviews(Preview preview, CancellationToken cancellationToken)
 {
+    /// <summary>Returns the output that a step has read, and that only a run would have.</summary>
+    public Func<ActivityExecutionContext, string?> MissingOutputOf { get; init; } = _ => null;
+
     /// <summary>The step is named as in a sentence.</summary>
     public async Task VisitAsync(ActivityExecutionContext context, string title, string step)
     {
+        preview.Visited[context.Activity.GetType()] = true;
         if (context.Activity is IUnplanned)
             return;
 
@@ -26,7 +31,7 @@ internal sealed class StepPreviews(Preview preview, CancellationToken cancellati
         {
             if (await preview.Part<OtherClusters>().FindAsync(named.ClusterOf(context), preview, cancellationToken) is { } other)
             {
-                await new StepPreviews(other, cancellationToken).VisitAsync(context, title, step);
+                await new StepPreviews(other, cancellationToken) { MissingOutputOf = MissingOutputOf }.VisitAsync(context, title, step);
                 return;
             }
 
@@ -37,17 +42,44 @@ internal sealed class StepPreviews(Preview preview, CancellationToken cancellati
 
         if (EmptyInputs.FaultOf(context) is { } empty)
         {
-            GiveUp(step, empty);
+            GiveUp(step, empty, MissingOutputOf(context));
             return;
         }
 
-        var subject = SubjectOf(context, title);
-        await TryAsync(subject, () => previewed.PreviewAsync(new(context, preview, cancellationToken)));
+        await TryAsync(SubjectOf(context, title), () => PreviewAsync(context, previewed, step));
+    }
+
+    private async Task PreviewAsync(ActivityExecutionContext context, IPreviewed previewed, string step)
+    {
+        try
+        {
+            await PreviewWithNeedsAsync(context, previewed);
+        }
+        catch (MasterplanException fault) when (!fault.IsTransient && MissingOutputOf(context) is not null)
+        {
+            GiveUp(step, fault.Message, MissingOutputOf(context));
+        }
+    }
+
+    /// <summary>A step may change the spec of the preview, so each part gets a new scope.</summary>
+    private async Task PreviewWithNeedsAsync(ActivityExecutionContext context, IPreviewed step)
+    {
+        var needs = NeedsAttribute.Of(step.GetType());
+        var prerequisites = preview.Services.GetRequiredService<IPrerequisites>();
+        await prerequisites.MeetAsync(new(context, preview, cancellationToken), needs);
+        await step.PreviewAsync(new(context, preview, cancellationToken));
+        await prerequisites.CompleteAsync(new(context, preview, cancellationToken), needs);
     }
 
     /// <summary>A fault of the flow may be the result of a step that gave no answer.</summary>
-    public void GiveUp(string step, string reason)
+    public void GiveUp(string step, string reason, string? missingOutput)
     {
+        if (missingOutput is not null)
+        {
+            preview.Unreached.TryAdd($"The step {step}", $"The plan lacks {missingOutput}, which only a run has.");
+            return;
+        }
+
         if (!preview.Obstacles.IsEmpty || !preview.Unreached.IsEmpty)
             return;
 

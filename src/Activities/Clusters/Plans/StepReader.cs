@@ -63,7 +63,7 @@ internal sealed class StepReader(Preview preview, bool onlyReverts)
             return PlannedStep.Change;
         if (change.Kind == ChangeKind.Restart)
             return isNew ? PlannedStep.Create : PlannedStep.Restart;
-        if (change.Kind == ChangeKind.Api)
+        if (change.Kind is ChangeKind.Api or ChangeKind.Record)
             return ActionOfCall(change, isNew);
 
         // A static pod restarts by the removal and return of its manifest.

@@ -35,6 +35,9 @@ public enum ChangeKind
     Api,
     File,
     Restart,
+
+    /// <summary>Masterplan's own records of the cluster, which decide what later runs do.</summary>
+    Record,
 }
 
 /// <summary>The meaning of a change. Every decision reads this, and none reads the text.</summary>

@@ -81,6 +81,10 @@ public sealed class ChangeLog(IDbContextFactory<ClusterDatabase> databases, Time
         return [.. rows.Select(row => ChangeOf(row).Data.Node).OfType<string>()];
     }
 
+    /// <summary>Null if the run has changed nothing yet.</summary>
+    internal async Task<DateTimeOffset?> FirstTimeAsync(string run, CancellationToken cancellationToken) =>
+        (await RowsAsync(row => row.Run == run, cancellationToken)).Min(row => (DateTimeOffset?)row.At);
+
     public Task DeleteAsync(string run, CancellationToken cancellationToken = default) => databases.UseAsync(
         database => database.Changes.Where(row => row.Run == run).ExecuteDeleteAsync(cancellationToken), cancellationToken);
 

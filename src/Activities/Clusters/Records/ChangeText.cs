@@ -5,7 +5,7 @@ internal static class ChangeText
 {
     public static string Sentence(ChangeData change)
     {
-        if (Subjects.ChangeKindOf(change.Kind) != ChangeKind.Api)
+        if (Subjects.ChangeKindOf(change.Kind) is ChangeKind.File or ChangeKind.Restart)
             return $"{change.Node}: {OnNode(change)}";
 
         var (verb, kind, name, node, _, detail) = change;
@@ -40,7 +40,7 @@ internal static class ChangeText
     public static string Phrase(ChangeData change) => change.Kind switch
     {
         Subjects.Other or Subjects.ApiPath => change.Name,
-        _ => InCloud(change) ?? InEtcd(change) ?? OfNode(change) ?? InKubernetes(change) ?? Plain(change),
+        _ => InRecords(change) ?? InCloud(change) ?? InEtcd(change) ?? OfNode(change) ?? InKubernetes(change) ?? Plain(change),
     };
 
     private static string Gerund(string verb) => verb switch
@@ -52,6 +52,17 @@ internal static class ChangeText
         Verbs.ScaleUp or Verbs.ScaleBack => "Scaling",
         Verbs.Stop => "Stopping",
         _ => $"{char.ToUpperInvariant(verb[0])}{verb[1..].TrimEnd('e')}ing",
+    };
+
+    private static string? InRecords(ChangeData change) => change.Kind switch
+    {
+        Subjects.Spec => "the spec",
+        Subjects.Version => $"{change.Name} as the cluster's version",
+        Subjects.Upgrade or Subjects.Rollback => $"the {change.Detail} of the {change.Kind} to {change.Name}",
+        Subjects.Soak => $"the {change.Detail} of the soak of {change.Name}",
+        Subjects.Rotation => $"the {change.Name} of the rotation",
+        Subjects.EncryptionKeys => $"the encryption keys, after the step '{change.Name}'",
+        _ => null,
     };
 
     private static string? InCloud(ChangeData change)

@@ -10,7 +10,7 @@ public sealed class ClusterDatabase(DbContextOptions<ClusterDatabase> options) :
 
     public DbSet<NodeRow> Nodes => Set<NodeRow>();
 
-    /// <summary>A view of the claims that are locks.</summary>
+    /// <summary>A view of the reservations that are locks.</summary>
     public DbSet<DisruptionLockRow> DisruptionLocks => Set<DisruptionLockRow>();
 
     public DbSet<ChangeRow> Changes => Set<ChangeRow>();
@@ -25,7 +25,8 @@ public sealed class ClusterDatabase(DbContextOptions<ClusterDatabase> options) :
 
     public DbSet<AuditRow> Audit => Set<AuditRow>();
 
-    internal DbSet<ClaimRow> Claims => Set<ClaimRow>();
+    /// <summary>The reservations. The property has the released name of their table.</summary>
+    internal DbSet<ReservationRow> Claims => Set<ReservationRow>();
 
     /// <summary>For plain SQL.</summary>
     public static DateTimeOffsetToBinaryConverter Stamps { get; } = new();
@@ -37,7 +38,7 @@ public sealed class ClusterDatabase(DbContextOptions<ClusterDatabase> options) :
         modelBuilder.Entity<ChangeRow>().HasIndex(row => new { row.Run, row.IsMade });
         modelBuilder.Entity<ChangeRow>().Property(row => row.Data);
         modelBuilder.Entity<ArtifactPinRow>().HasKey(row => new { row.Cluster, row.Url });
-        modelBuilder.Entity<ClaimRow>().HasKey(row => new { row.Cluster, row.Kind, row.Subject });
+        modelBuilder.Entity<ReservationRow>().HasKey(row => new { row.Cluster, row.Kind, row.Subject });
         modelBuilder.Entity<DisruptionLockRow>().ToView("disruptionlocks").ToTable("DisruptionLocks");
         modelBuilder.Entity<BackupRow>().HasKey(row => new { row.Cluster, row.Id });
         modelBuilder.Entity<AuditRow>().HasIndex(row => row.Cluster);
@@ -128,7 +129,7 @@ public sealed class ChangeRow
 
     public required string Cluster { get; init; }
 
-    /// <summary>"api", "file" or "restart".</summary>
+    /// <summary>"api", "file", "restart" or "record".</summary>
     public required string Kind { get; init; }
 
     public required string What { get; init; }

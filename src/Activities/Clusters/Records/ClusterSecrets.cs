@@ -89,7 +89,7 @@ public sealed partial class ClusterSecrets(ISecretStore store, CertificateFactor
 
     /// <summary>For users' activities. Null until the cluster's first upgrade.</summary>
     public UpgradeRecord? FindUpgrade(string cluster) =>
-        store is SecretStore stored ? stored.Upgrades.Find(cluster) : UpgradeClaims.FindInFormat3(store, cluster);
+        store is SecretStore stored ? stored.Upgrades.Find(cluster) : UpgradeRecords.FindInFormat3(store, cluster);
 
     public VolumeKey? FindVolumeKey(string cluster) => Find<VolumeKey>(cluster, Volumes);
 

@@ -37,15 +37,15 @@ internal sealed class RecordQueries
         (ClusterDatabase database, string name) =>
             database.Documents.Where(row => row.Name == name).Select(row => row.Json).FirstOrDefault());
 
-    public Func<ClusterDatabase, string, string, IAsyncEnumerable<ClaimRow>> Claims { get; } = EF.CompileAsyncQuery(
+    public Func<ClusterDatabase, string, string, IAsyncEnumerable<ReservationRow>> Reservations { get; } = EF.CompileAsyncQuery(
         (ClusterDatabase database, string cluster, string kind) =>
             database.Claims.AsNoTracking().Where(row => row.Cluster == cluster && row.Kind == kind));
 
-    public Func<ClusterDatabase, string, string, IAsyncEnumerable<string>> ClaimsWithText { get; } = EF.CompileAsyncQuery(
+    public Func<ClusterDatabase, string, string, IAsyncEnumerable<string>> ReservationsWithText { get; } = EF.CompileAsyncQuery(
         (ClusterDatabase database, string kind, string text) =>
             database.Claims.Where(row => row.Kind == kind && row.Json.Contains(text)).Select(row => row.Json));
 
-    public Func<ClusterDatabase, string, string, string, string?> Claim { get; } = EF.CompileQuery(
+    public Func<ClusterDatabase, string, string, string, string?> Reservation { get; } = EF.CompileQuery(
         (ClusterDatabase database, string cluster, string kind, string subject) => database.Claims
             .Where(row => row.Cluster == cluster && row.Kind == kind && row.Subject == subject).Select(row => row.Json).FirstOrDefault());
 

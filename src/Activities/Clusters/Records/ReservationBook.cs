@@ -2,9 +2,9 @@ namespace Masterplan.Activities.Records;
 
 /// <summary>
 /// What runs hold, or have changed for a while.
-/// A claim is stored before its change, and deleted after the change is undone.
+/// A reservation is stored before its change, and deleted after the change is undone.
 /// </summary>
-internal sealed class ClaimBook(IDbContextFactory<ClusterDatabase> databases)
+internal sealed class ReservationBook(IDbContextFactory<ClusterDatabase> databases)
 {
     /// <summary>In the order of their subjects.</summary>
     public async Task<IReadOnlyList<T>> ListAsync<T>(
@@ -12,41 +12,41 @@ internal sealed class ClaimBook(IDbContextFactory<ClusterDatabase> databases)
     {
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
         var rows = await RecordQueries.Of(database)
-            .Claims(database, cluster, kind)
+            .Reservations(database, cluster, kind)
             .ToListAsync(cancellationToken);
-        var claims = rows
+        var reservations = rows
             .OrderBy(row => row.Subject, StringComparer.Ordinal)
             .Select(row => JsonSerializer.Deserialize<T>(row.Json)!);
 
-        return [.. claims];
+        return [.. reservations];
     }
 
-    /// <summary>The claims of all clusters whose JSON contains an id.</summary>
+    /// <summary>The reservations of all clusters whose JSON contains an id.</summary>
     public async Task<List<T>> SearchAsync<T>(string kind, string id, CancellationToken cancellationToken)
     {
         var encoded = JsonEncodedText.Encode(id).Value;
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
-        var found = await RecordQueries.Of(database).ClaimsWithText(database, kind, encoded).ToListAsync(cancellationToken);
+        var found = await RecordQueries.Of(database).ReservationsWithText(database, kind, encoded).ToListAsync(cancellationToken);
         return found.ConvertAll(json => JsonSerializer.Deserialize<T>(json)!);
     }
 
-    public T? Find<T>(ClaimKey key) where T : class => Parse<T>(ReadJson(key));
+    public T? Find<T>(ReservationKey key) where T : class => Parse<T>(ReadJson(key));
 
     /// <summary>False if another run was faster.</summary>
-    public bool TryAdd<T>(ClaimKey key, T claim) => Execute($"""
+    public bool TryAdd<T>(ReservationKey key, T reservation) => Execute($"""
         INSERT INTO Claims (Cluster, Kind, Subject, Json)
-        VALUES ({key.Cluster}, {key.Kind}, {key.Subject}, {JsonSerializer.Serialize(claim)})
+        VALUES ({key.Cluster}, {key.Kind}, {key.Subject}, {JsonSerializer.Serialize(reservation)})
         ON CONFLICT (Cluster, Kind, Subject) DO NOTHING
         """);
 
-    public void Save<T>(ClaimKey key, T claim) => Execute($"""
+    public void Save<T>(ReservationKey key, T reservation) => Execute($"""
         INSERT INTO Claims (Cluster, Kind, Subject, Json)
-        VALUES ({key.Cluster}, {key.Kind}, {key.Subject}, {JsonSerializer.Serialize(claim)})
+        VALUES ({key.Cluster}, {key.Kind}, {key.Subject}, {JsonSerializer.Serialize(reservation)})
         ON CONFLICT (Cluster, Kind, Subject) DO UPDATE SET Json = excluded.Json
         """);
 
-    /// <summary>Repeats the change if another run has written the claim meanwhile.</summary>
-    public T Change<T>(ClaimKey key, Func<T?, T> change) where T : class
+    /// <summary>Repeats the change if another run has written the reservation meanwhile.</summary>
+    public T Change<T>(ReservationKey key, Func<T?, T> change) where T : class
     {
         while (true)
         {
@@ -60,22 +60,22 @@ internal sealed class ClaimBook(IDbContextFactory<ClusterDatabase> databases)
         }
     }
 
-    public void Delete(ClaimKey key) => Execute($"""
+    public void Delete(ReservationKey key) => Execute($"""
         DELETE FROM Claims WHERE Cluster = {key.Cluster} AND Kind = {key.Kind} AND Subject = {key.Subject}
         """);
 
     private static T? Parse<T>(string? json) where T : class =>
         json is null ? null : JsonSerializer.Deserialize<T>(json);
 
-    private bool TryReplace(ClaimKey key, string before, string after) => before == after || Execute($"""
+    private bool TryReplace(ReservationKey key, string before, string after) => before == after || Execute($"""
         UPDATE Claims SET Json = {after}
         WHERE Cluster = {key.Cluster} AND Kind = {key.Kind} AND Subject = {key.Subject} AND Json = {before}
         """);
 
-    private string? ReadJson(ClaimKey key)
+    private string? ReadJson(ReservationKey key)
     {
         using var database = databases.CreateDbContext();
-        return RecordQueries.Of(database).Claim(database, key.Cluster, key.Kind, key.Subject);
+        return RecordQueries.Of(database).Reservation(database, key.Cluster, key.Kind, key.Subject);
     }
 
     private bool Execute(FormattableString statement)
@@ -85,10 +85,10 @@ internal sealed class ClaimBook(IDbContextFactory<ClusterDatabase> databases)
     }
 }
 
-/// <summary>A kind of which a cluster has only one claim has no subject.</summary>
-internal sealed record ClaimKey(string Cluster, string Kind, string Subject = "");
+/// <summary>A kind of which a cluster has only one reservation has no subject.</summary>
+internal sealed record ReservationKey(string Cluster, string Kind, string Subject = "");
 
-internal static class ClaimKinds
+internal static class ReservationKinds
 {
     /// <summary>
     /// One list for all drained nodes, so that two runs cannot both take the last free place.
@@ -104,6 +104,10 @@ internal static class ClaimKinds
     public const string Commands = "commands";
     public const string Hooks = "hooks";
     public const string Apply = "apply";
+    public const string Backups = "backups";
+
+    /// <summary>The last restore. It stays, because it ends the cordons of runs whose end it has undone.</summary>
+    public const string Restore = "restore";
 
     /// <summary>The records are from the middle of a run that this host does not have.</summary>
     public const string LostRun = "lost-run";
@@ -112,7 +116,7 @@ internal static class ClaimKinds
     public const string Upgrade = "upgrade";
 }
 
-internal sealed class ClaimRow
+internal sealed class ReservationRow
 {
     public required string Cluster { get; init; }
 

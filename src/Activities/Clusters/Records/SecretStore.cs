@@ -7,7 +7,7 @@ namespace Masterplan.Activities.Records;
 public sealed class SecretStore(IDbContextFactory<ClusterDatabase> databases, IDataProtector protector) : ISecretStore
 {
     /// <summary>Those of the same database.</summary>
-    internal UpgradeClaims Upgrades => new(new(databases), this);
+    internal UpgradeRecords Upgrades => new(new(databases), this);
 
     public byte[]? Read(string name)
     {

@@ -36,6 +36,10 @@ internal static class Subjects
     public const string Sysctl = "sysctl";
     public const string Unit = "unit";
 
+    // The names by which the changes of a restore are known.
+    public const string InfraEtcdUnit = "infra-etcd.service";
+    public const string EtcdDataFolder = "/var/lib/etcd";
+
     // In etcd.
     public const string Etcd = "etcd";
     public const string EtcdKey = "etcd-key";
@@ -54,6 +58,15 @@ internal static class Subjects
     public const string Token = "token";
     public const string Webhooks = "webhooks";
 
+    // In Masterplan's records.
+    public const string EncryptionKeys = "encryption-keys";
+    public const string Rollback = "rollback";
+    public const string Rotation = "rotation";
+    public const string Soak = "soak";
+    public const string Spec = "spec";
+    public const string Upgrade = "upgrade";
+    public const string Version = "version";
+
     /// <summary>A Kubernetes object whose name is its path in the API.</summary>
     public const string ApiPath = "api-path";
 
@@ -71,6 +84,7 @@ internal static class Subjects
     {
         File or LoginKey or Sysctl => ChangeKind.File,
         Machine or StaticPod or Unit => ChangeKind.Restart,
+        EncryptionKeys or Rollback or Rotation or Soak or Spec or Upgrade or Version => ChangeKind.Record,
         _ => ChangeKind.Api,
     };
 }

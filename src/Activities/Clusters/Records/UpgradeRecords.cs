@@ -4,15 +4,15 @@ namespace Masterplan.Activities.Records;
 /// The state of each cluster's last upgrade.
 /// Format 3 kept it as a secret, which no SQL script can decrypt. So it moves at its next change.
 /// </summary>
-internal sealed class UpgradeClaims(ClaimBook claims, ISecretStore secrets)
+internal sealed class UpgradeRecords(ReservationBook reservations, ISecretStore secrets)
 {
     /// <summary>Null until the cluster's first upgrade.</summary>
     public UpgradeRecord? Find(string cluster) =>
-        claims.Find<UpgradeRecord>(new(cluster, ClaimKinds.Upgrade)) ?? FindInFormat3(secrets, cluster);
+        reservations.Find<UpgradeRecord>(new(cluster, ReservationKinds.Upgrade)) ?? FindInFormat3(secrets, cluster);
 
     public void Save(string cluster, UpgradeRecord record)
     {
-        claims.Save(new(cluster, ClaimKinds.Upgrade), record);
+        reservations.Save(new(cluster, ReservationKinds.Upgrade), record);
         secrets.DeleteAll(SecretOf(cluster));
     }
 

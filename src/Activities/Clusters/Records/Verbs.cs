@@ -44,6 +44,7 @@ internal static class Verbs
     public const string ScaleUp = "scale-up";
     public const string Start = "start";
     public const string Stop = "stop";
+    public const string Store = "store";
     public const string Taint = "taint";
     public const string Take = "take";
     public const string Uncordon = "uncordon";

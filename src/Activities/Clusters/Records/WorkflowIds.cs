@@ -33,6 +33,7 @@ public static class WorkflowIds
 
     internal const string DriftCheck = "drift-check";
     internal const string PatchCheck = "patch-check";
+    internal const string LoadBalancers = "load-balancers";
     internal const string ProblemCheck = "problem-check";
     internal const string RepairCheck = "repair-check";
     internal const string Selftest = "selftest";

@@ -56,7 +56,7 @@ public sealed record ImagesSpec
     internal const string DefaultPause = "registry.k8s.io/pause:3.10.2";
 
     /// <summary>The long-term release line.</summary>
-    internal const string DefaultHaproxy = "docker.io/library/haproxy:3.2.26-alpine";
+    internal const string DefaultHaproxy = "docker.io/library/haproxy:3.2.27-alpine";
 
     [Description("The sandbox container of every pod.")]
     [OnChange(ChangeEffect.Reconfigures, ChangedBy.AdminUnlessDefault)]
@@ -107,7 +107,7 @@ public sealed record ImagesSpec
 
     [Description("Exoscale's CSI driver.")]
     [OnChange(ChangeEffect.Reconfigures, ChangedBy.AdminUnlessDefault)]
-    public string VolumeDriver { get; init; } = "docker.io/exoscale/csi-driver:0.34.1";
+    public string VolumeDriver { get; init; } = "docker.io/exoscale/csi-driver:0.34.7";
 
     [Description("The sidecar csi-provisioner.")]
     [OnChange(ChangeEffect.Reconfigures, ChangedBy.AdminUnlessDefault)]

@@ -80,7 +80,7 @@ public sealed record ClusterSpec
     [Description("The container images of nodes and add-ons. A cluster keeps its images until you name others or adopt newer defaults.")]
     public ImagesSpec Images { get; init; } = new();
 
-    [Description("Which of Masterplan's flags, units and configuration files the nodes get: 1 to 8. A cluster keeps its own until you "
+    [Description("Which of Masterplan's flags, units and configuration files the nodes get: 1 to 9. A cluster keeps its own until you "
         + "name a higher one or adopt newer defaults.")]
     [OnChange(ChangeEffect.UpdatesNodes, ChangedBy.Operator)]
     public int SettingsVersion { get; init; } = SettingsVersions.Newest;

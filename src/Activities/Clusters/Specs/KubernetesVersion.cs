@@ -40,7 +40,7 @@ public static class SupportedVersions
     public const string Flannel = "v0.28.11";
     public const string CniPlugins = "v1.9.1";
     public const string FlannelCniPlugin = "v1.9.1-flannel3";
-    public const string Helm = "v4.2.4";
+    public const string Helm = "v4.3.2";
 
     /// <summary>
     /// New specs name it. A spec without a version keeps the default above.

@@ -17,14 +17,23 @@ internal static partial class SettingsRules
 
     private static readonly Dictionary<string, string> Alternatives = new(StringComparer.Ordinal)
     {
-        ["oidc-"] = "access.oidc",
-        ["authentication-config"] = "access.oidc",
-        ["service-account-issuer"] = "kubernetes.serviceAccountIssuers",
-        ["admission-control-config-file"] = "kubernetes.podSecurity",
-        ["service-cluster-ip-range"] = "kubernetes.serviceCidr",
-        ["cluster-cidr"] = "network.podCidr",
-        ["clusterDomain"] = "kubernetes.clusterDomain",
-        ["registerWithTaints"] = "the pool's taints",
+        ["oidc-issuer-url"] = "Use access.oidc.issuer.",
+        ["oidc-client-id"] = "Use access.oidc.clientId.",
+        ["oidc-ca-file"] = "Use access.oidc.certificateAuthority.",
+        ["oidc-username-claim"] = "Use access.oidc.usernameClaim.",
+        ["oidc-groups-claim"] = "Use access.oidc.groupsClaim.",
+        ["oidc-username-prefix"] = "Leave it out. The prefix is always 'oidc:', so name users as oidc:NAME in your role bindings.",
+        ["oidc-groups-prefix"] = "Leave it out. The prefix is always 'oidc:', so name groups as oidc:GROUP in your role bindings.",
+        ["oidc-signing-algs"] = "Leave it out. The API servers accept the RS, PS and ES algorithms.",
+        ["oidc-required-claim"] = "No field can require a claim. Leave it out, and bind roles only to the groups that need them.",
+        ["authentication-config"] = "Leave it out. Masterplan writes that file for the one provider in access.oidc.",
+        ["service-account-issuer"] = "Use kubernetes.serviceAccountIssuers.",
+        ["admission-control-config-file"] = "Leave it out. Only Pod Security can be configured, with kubernetes.podSecurity.",
+        ["service-cluster-ip-range"] = "Use kubernetes.serviceCidr.",
+        ["cluster-cidr"] = "Use network.podCidr.",
+        ["secure-port"] = "Leave it out. kubernetes.apiPort sets the port of the API servers.",
+        ["clusterDomain"] = "Use kubernetes.clusterDomain.",
+        ["registerWithTaints"] = "Use the pool's taints.",
     };
 
     public static IEnumerable<ConfigurationFault> Faults(ClusterSpec spec)
@@ -70,10 +79,7 @@ internal static partial class SettingsRules
             yield return fault;
     }
 
-    private static string Alternative(string name) =>
-        Alternatives.FirstOrDefault(entry => name.StartsWith(entry.Key, StringComparison.Ordinal)).Value is { } field
-            ? $"Use {field}."
-            : "Leave it out.";
+    private static string Alternative(string name) => Alternatives.GetValueOrDefault(name, "Leave it out.");
 
     private static IEnumerable<ConfigurationFault> OfScheduler(ComponentSpec scheduler) =>
         from name in scheduler.Flags.Keys.Intersect(InSchedulerConfig)

@@ -6,7 +6,7 @@ namespace Masterplan.Activities.Specs;
 /// </summary>
 internal static class SettingsVersions
 {
-    public const int Newest = 8;
+    public const int Newest = 9;
 
     private static readonly (int Version, string Effect)[] Effects =
     [
@@ -26,6 +26,7 @@ internal static class SettingsVersions
         (7, "haproxy keeps its open connections when masters or authorities change."),
         (8, "The traffic probe has an Ingress, through which health tests the controller's routing."),
         (8, "The traffic probe has a NetworkPolicy, so its tests work beside a default-deny policy."),
+        (9, "The volume driver's attacher waits two minutes for an attachment, instead of 15 seconds."),
     ];
 
     /// <summary>What a cluster gains between two versions, one sentence each.</summary>
@@ -61,4 +62,6 @@ internal static class SettingsVersions
     public static bool ReloadsHaproxy(this ClusterSpec spec) => spec.SettingsVersion >= 7;
 
     public static bool ExtendsProbe(this ClusterSpec spec) => spec.SettingsVersion >= 8;
+
+    public static bool WaitsForAttachments(this ClusterSpec spec) => spec.SettingsVersion >= 9;
 }

@@ -2,6 +2,7 @@ using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Etcd;
 
@@ -23,6 +24,30 @@ internal sealed record BusyEtcdPort(string Node, EtcdCluster Etcd, int Port, str
             return await node.MustRunAsync(own.CancellationToken, "ss", "-Hltnp");
         });
         return [.. EtcdCluster.All.SelectMany(etcd => Find(sockets.Value ?? "", master, etcd))];
+    }
+
+    /// <summary>True if only etcd's own members hold its ports. Throws if a master does not answer.</summary>
+    public static async Task<bool> AreAllFreeAsync(ClusterScope scope)
+    {
+        foreach (var master in await NodeSurvey.BuiltAsync(scope))
+        {
+            if (master.Role == NodeRole.Master && await IsAnyHeldAsync(scope, master.Name))
+                return false;
+        }
+
+        return true;
+    }
+
+    private static async Task<bool> IsAnyHeldAsync(ClusterScope scope, string master)
+    {
+        await using var node = await scope.OpenAsync(master);
+        var sockets = await node.MustRunAsync(scope.CancellationToken, "ss", "-Hltnp");
+        if (EtcdCluster.All.Any(etcd => Find(sockets, master, etcd).Any()))
+            return true;
+
+        // An old etcd that has outlived its pod looks like the member.
+        var configuration = await scope.ConfigurationAsync(master);
+        return await StaticPodChange.IsBlockedAsync(scope, node, configuration.StaticPods.Single(pod => pod.Name == StaticPods.Etcd));
     }
 
     /// <summary>

@@ -2,8 +2,6 @@ using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
-using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Etcd;
 
@@ -198,43 +196,3 @@ public sealed record EtcdMemberStatus(
 }
 
 public sealed record EtcdObservation(IReadOnlyList<EtcdMember> Members, bool LinearizableRead, IReadOnlyList<string> Alarms);
-
-[Activity("Masterplan", "etcd",
-    "Waits until an etcd cluster has a quorum, or until all of its members are healthy. Only then may a member be removed.",
-    DisplayName = "Wait for etcd quorum")]
-public sealed class WaitForEtcdQuorum : ClusterActivity, IPreviewed, ISafeguard
-{
-    [Required]
-    [Input(DisplayName = "etcd cluster", Description = "infra (flanneld and the reboot lock) or kubernetes (the API servers).",
-        UIHint = InputUIHints.DropDown, Options = new[] { "infra", "kubernetes" })]
-    public Input<string> EtcdCluster { get; set; } = default!;
-
-    [Input(DisplayName = "All members", Description = "Wait for every member, not only for a majority.", DefaultValue = false)]
-    public Input<bool> AllMembers { get; set; } = new(false);
-
-    [Input(DisplayName = "Except",
-        Description = "A master that is about to be replaced. The other members must have the quorum without it.")]
-    public Input<string> Except { get; set; } = new("");
-
-    protected override async Task<Progress> AttemptAsync(ClusterScope scope)
-    {
-        var cluster = Nodes.Files.EtcdCluster.Parse(scope.Context.Get(EtcdCluster) ?? "");
-        var except = scope.OptionalNode(Except) is { Length: > 0 } name ? name : null;
-        return await JudgeAsync(scope, cluster, scope.Context.Get(AllMembers), except);
-    }
-
-    internal static async Task<Progress> JudgeAsync(
-        ClusterScope scope, EtcdCluster cluster, bool needsAll, string? except)
-    {
-        if (except is not null && await LostMasters.JudgeReplacementAsync(scope, cluster, except) is { } verdict)
-            return verdict;
-
-        var health = await EtcdObserver.ObserveAsync(scope, cluster, except: except);
-        scope.Context.JournalData["Members"] = health.Summary;
-        return (needsAll ? health.AllHealthy : health.HasQuorum)
-            ? Progress.Done
-            : Progress.NotYet($"{cluster.Id}-etcd: {health.Summary}");
-    }
-
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => scope.GateAsync(AttemptAsync);
-}

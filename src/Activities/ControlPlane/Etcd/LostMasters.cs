@@ -61,9 +61,9 @@ internal static class LostMasters
 
     /// <summary>
     /// A master that is away may be replaced beside others that are out of service, if all the rest are
-    /// healthy. Null leaves the verdict to a check of all members, which needs all their addresses.
+    /// healthy. An open verdict is left to a check of all members, which needs all their addresses.
     /// </summary>
-    public static async Task<Progress?> JudgeReplacementAsync(
+    public static async Task<ReplacementVerdict> JudgeReplacementAsync(
         ClusterScope scope, EtcdCluster cluster, string replaced)
     {
         var absent = await OutOfServiceAsync(scope);
@@ -71,7 +71,7 @@ internal static class LostMasters
         var serving = held.MasterAddresses(scope.Plan).Where(master => !absent.Contains(master.Key)).ToList();
         var hasAddress = held.MasterAddresses(scope.Plan).Any(master => master.Key == replaced);
         if ((hasAddress && absent.All(name => name == replaced)) || serving.Count == 0)
-            return null;
+            return ReplacementVerdict.Open;
 
         var health = await EtcdObserver.ObserveAsync(
             cluster,
@@ -82,10 +82,10 @@ internal static class LostMasters
             scope.CancellationToken);
         var others = serving.Select(master => master.Key).Where(name => name != replaced);
         if (health.HasQuorum && !health.Healthy.Contains(replaced) && others.All(health.Healthy.Contains))
-            return Progress.Done;
+            return new(IsFinal: true, Progress.Done);
 
         var summary = EtcdHealth.Naming(scope.Cluster, health.Summary);
-        return hasAddress ? null : Progress.NotYet($"{cluster.Id}-etcd: {summary}");
+        return new(IsFinal: !hasAddress, Progress.NotYet($"{cluster.Id}-etcd: {summary}"));
     }
 
     public static async Task<bool> HasDataAsync(ClusterScope scope, string master)
@@ -128,4 +128,10 @@ internal static class LostMasters
             return true;
         }
     }
+}
+
+/// <summary>Unless the verdict is final, a check of all members decides.</summary>
+internal sealed record ReplacementVerdict(bool IsFinal, Progress Progress)
+{
+    public static ReplacementVerdict Open { get; } = new(IsFinal: false, Progress.NotYet("Not all members were checked"));
 }

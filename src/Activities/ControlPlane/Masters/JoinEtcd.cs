@@ -9,6 +9,7 @@ namespace Masterplan.Activities.Etcd;
 [Activity("Masterplan", "etcd",
     "Adds a master to etcd clusters that run already, without a vote at first. Does nothing for original members.",
     DisplayName = "Join etcd")]
+[Needs(Need.Machine)]
 public sealed class JoinEtcd : NodeActivity, IPreviewed, IOnlyChanges
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
@@ -121,7 +122,7 @@ public sealed class JoinEtcd : NodeActivity, IPreviewed, IOnlyChanges
     }
 
     /// <summary>A machine must join if a member in service was configured without its address.</summary>
-    private static async Task<bool> JoinsAsync(ClusterScope scope, NodeRow row, Dictionary<string, NodeRow> members)
+    internal static async Task<bool> JoinsAsync(ClusterScope scope, NodeRow row, Dictionary<string, NodeRow> members)
     {
         if (row.EtcdJoins is not null)
             return true;

@@ -1,8 +1,8 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Masters;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
@@ -25,7 +25,7 @@ public sealed class RemoveMasters : MasterRemovalActivity, IPreviewed, IOnlyChan
             return Progress.NotYet($"Run '{holding.Owner}' holds the disruption lock, for {holding.Purpose}");
 
         var lowered = await LoweredAsync(scope, masters);
-        ControlPlaneClaim.Take(scope.Service<ClaimBook>(), scope.Cluster, scope.Run);
+        ControlPlaneReservation.Take(scope.Service<ReservationBook>(), scope.Cluster, scope.Run);
 
         await using var node = await scope.OpenAsync(masters.Staying[0]);
         foreach (var cluster in EtcdCluster.All)
@@ -41,6 +41,9 @@ public sealed class RemoveMasters : MasterRemovalActivity, IPreviewed, IOnlyChan
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
         var masters = MasterRemoval.Of(scope.Plan, scope.Context.Get(Masters));
+        if (masters.Leaving.Count == 0)
+            return;
+
         var removals =
             from cluster in EtcdCluster.All
             from master in masters.Leaving

@@ -1,8 +1,8 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 
@@ -12,6 +12,7 @@ namespace Masterplan.Activities.Lifecycle.Masters;
     "Stops the API server, controller manager and scheduler of a master. "
         + "Clients get time to change to another master. A bootstrap starts them again.",
     DisplayName = "Stop API server")]
+[Needs(Need.Master)]
 public sealed class StopApiServer : NodeActivity, IPreviewed, IDisruptsNode
 {
     private static readonly string[] Pods =
@@ -23,10 +24,12 @@ public sealed class StopApiServer : NodeActivity, IPreviewed, IDisruptsNode
     {
         if (await scope.FindInstanceAsync(name) is not { SshAddress: { } address })
             return Progress.Done;
-        if (await scope.Interlock.ObstacleAsync(scope, name, Stakes.ApiServer) is { } needed)
-            return needed;
 
-        ControlPlaneClaim.Take(scope.Service<ClaimBook>(), scope.Cluster, scope.Run);
+        var permission = await scope.Interlock.AskAsync(scope, name, Stakes.ApiServer);
+        if (!permission.IsDone)
+            return permission;
+
+        ControlPlaneReservation.Take(scope.Service<ReservationBook>(), scope.Cluster, scope.Run);
         var api = scope.Service<IKubernetesClients>().At(scope.Cluster, address, scope.Plan.Spec.Kubernetes.ApiPort);
         try
         {

@@ -29,8 +29,9 @@ public sealed class WaitForStayingMasters : MasterRemovalActivity, IPreviewed, I
         foreach (var master in masters.Staying)
         {
             var instance = await scope.InstanceAsync(master);
-            if (await scope.WaitForApiServerAsync(master) is { } starting)
-                return starting;
+            var apiServer = await scope.WaitForApiServerAsync(master);
+            if (!apiServer.IsDone)
+                return apiServer;
         }
 
         return Progress.Done;

@@ -62,8 +62,19 @@ internal sealed class WaitDiagnosis(ClusterRegistry registry) : IWaitDiagnosis
     public async Task<string> ReadPortsAsync(
         ActivityExecutionContext context, string waiting, CancellationToken cancellationToken)
     {
+        var ports = await FindPortsAsync(context, waiting, cancellationToken);
+        var unnamed = ports.Where(port => !waiting.Contains(port.Subject, StringComparison.Ordinal));
+        return string.Join(' ', unnamed.Select(port => port.Text));
+    }
+
+    public async Task<bool> HasBusyPortAsync(ActivityExecutionContext context, string waiting, CancellationToken cancellationToken) =>
+        (await FindPortsAsync(context, waiting, cancellationToken)).Count > 0;
+
+    private async Task<List<BusyEtcdPort>> FindPortsAsync(
+        ActivityExecutionContext context, string waiting, CancellationToken cancellationToken)
+    {
         if (context.Activity is not NamedClusterActivity step || !NeedsEtcd.IsMatch(waiting))
-            return "";
+            return [];
 
         try
         {
@@ -72,12 +83,11 @@ internal sealed class WaitDiagnosis(ClusterRegistry registry) : IWaitDiagnosis
             var known = (await scope.NodesAsync()).Where(row => row.HostKey is not null).Select(row => row.Name);
             var masters = plan.Masters.Select(master => master.Name).Intersect(known).Intersect(Suspects(plan, waiting));
             var found = await Task.WhenAll(masters.Select(master => BusyEtcdPort.ReadAsync(scope, master)));
-            var unnamed = found.SelectMany(ports => ports).Where(port => !waiting.Contains(port.Subject, StringComparison.Ordinal));
-            return string.Join(' ', unnamed.Select(port => port.Text));
+            return [.. found.SelectMany(ports => ports)];
         }
         catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, cancellationToken))
         {
-            return "";
+            return [];
         }
     }
 

@@ -27,6 +27,7 @@ public sealed record Remedy(string When, string? ByHand, IReadOnlyList<IReadOnly
     internal const string UpdateIsBad = "update-is-bad";
     internal const string UpdateIsSound = "update-is-sound";
     internal const string WorkflowIsCorrected = "workflow-is-corrected";
+    internal const string InputIsWrong = "input-is-wrong";
     internal const string StillFails = "still-fails";
     internal const string AddressChanged = "address-changed";
     internal const string ProgramMissing = "program-missing";

@@ -1,11 +1,12 @@
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Repair;
 
 [Activity("Masterplan", "Repair", "Cancels repairs that have suspended, so that they block no other run. They count as failed.",
     DisplayName = "Cancel suspended repairs")]
-public sealed class CancelSuspendedRepairs : DurableActivity
+public sealed class CancelSuspendedRepairs : DurableActivity, IPreviewed
 {
     protected override async Task<Progress> AttemptAsync(ActivityExecutionContext context, CancellationToken cancellationToken)
     {
@@ -31,4 +32,6 @@ public sealed class CancelSuspendedRepairs : DurableActivity
 
         return Progress.Done;
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => scope.DescribeAsync("Suspended repairs of all clusters are cancelled.");
 }

@@ -1,5 +1,5 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 
@@ -31,8 +31,8 @@ public sealed class DecideReplacement : NodeActivity
         var hasMachine = await worker.IsConfiguredAsync() && await worker.FindInstanceAsync() is not null;
         var earlier = record.Current?.Run == scope.Run ? record.Current.Obstacle : null;
         var verdict = await scope.AskAsync(new Request.Repair(scope.Run, name, Replaces: true));
-        var claimed = verdict.IsYes ? null : $"{verdict.Refusal}.";
-        if ((earlier ?? scope.Policy().ObstacleToReplace(health, hasMachine) ?? claimed) is { } obstacle)
+        var reserved = verdict.IsYes ? null : $"{verdict.Refusal}.";
+        if ((earlier ?? scope.Policy().ObstacleToReplace(health, hasMachine) ?? reserved) is { } obstacle)
         {
             scope.Warn($"'{name}' is not replaced. {obstacle}");
             await scope.NoteAsync(repair => repair with { Obstacle = obstacle });

@@ -1,10 +1,10 @@
 using k8s.Models;
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 

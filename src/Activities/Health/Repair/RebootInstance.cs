@@ -3,6 +3,7 @@ using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Kubernetes.Marks;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Exoscale.Instances;
 
@@ -11,7 +12,8 @@ namespace Masterplan.Activities.Repair;
 [Activity("Masterplan", "Repair",
     "Reboots a worker that is not Ready through the cloud, or starts it if it is stopped. A freeze and the brake prevent a reboot.",
     DisplayName = "Reboot instance")]
-public sealed class RebootInstance : CloudNodeActivity
+[Needs(Need.Worker)]
+public sealed class RebootInstance : CloudNodeActivity, IPreviewed
 {
     private const string BegunProperty = "Begun";
 
@@ -37,6 +39,8 @@ public sealed class RebootInstance : CloudNodeActivity
         scope.Context.SetProperty(BegunProperty, step.Changes.Count > 0);
         return step;
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope, NodeOf(scope));
 
     private static async Task<CloudStep> StartAsync(ClusterScope scope, string name, Instance instance)
     {

@@ -4,6 +4,7 @@ using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Kubernetes.Marks;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 using Masterplan.Exoscale.Instances;
 
@@ -12,11 +13,13 @@ namespace Masterplan.Activities.Repair;
 [Activity("Masterplan", "Repair",
     "Marks a stopped worker as out of service, deletes its pods, and waits until its volumes are free for other nodes.",
     DisplayName = "Release pods and volumes")]
-public sealed class ReleasePods : NodeActivity, IOnlyChanges
+[Needs(Need.Worker)]
+public sealed class ReleasePods : NodeActivity, IPreviewed, IOnlyChanges
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
-        if (await new BrokenWorker(scope, name).FindInstanceAsync() is { State: not InstanceState.Stopped })
+        var isStoppedInPlan = scope.Preview?.Visited.ContainsKey(typeof(StopInstance)) == true;
+        if (!isStoppedInPlan && await new BrokenWorker(scope, name).FindInstanceAsync() is { State: not InstanceState.Stopped })
         {
             throw new NodeException($"The instance of '{name}' is not stopped, so its pods may still write to their volumes. "
                 + "Stop it, then retry the step.", isTransient: false);
@@ -32,6 +35,8 @@ public sealed class ReleasePods : NodeActivity, IOnlyChanges
             ? Progress.NotYet($"The volumes of '{name}' are being detached")
             : Progress.Done;
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope, NodeOf(scope));
 
     /// <summary>They no longer run. A PodDisruptionBudget could refuse an eviction, and some pods tolerate every taint.</summary>
     private static async Task DeletePodsAsync(ClusterScope scope, KubernetesApi api, string name)

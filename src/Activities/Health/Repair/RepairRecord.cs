@@ -103,7 +103,9 @@ internal static class ScopeRepairs
         scope.Service<RepairRecords>().ReadAsync(scope.Cluster, scope.CancellationToken);
 
     public static Task<RepairRecord> ChangeRepairsAsync(this ClusterScope scope, Action<RepairRecord> change) =>
-        scope.Service<RepairRecords>().ChangeAsync(scope.Cluster, change, scope.CancellationToken);
+        scope.Preview is null
+            ? scope.Service<RepairRecords>().ChangeAsync(scope.Cluster, change, scope.CancellationToken)
+            : scope.RepairsAsync();
 
     /// <summary>Does nothing in a run that is no repair, such as a user's own workflow.</summary>
     public static Task NoteAsync(this ClusterScope scope, Func<RepairUnderWay, RepairUnderWay> change) => scope.ChangeRepairsAsync(

@@ -8,7 +8,7 @@ namespace Masterplan.Activities.Repair;
 
 [Activity("Masterplan", "Repair", "Restarts the kubelet of a worker that is not Ready, and containerd if it has stopped.",
     DisplayName = "Restart kubelet")]
-public sealed class RestartKubelet : NodeActivity, IOnlyChanges
+public sealed class RestartKubelet : NodeActivity, IPreviewed, IOnlyChanges
 {
     [Output(DisplayName = "Restarted", Description = "False if the worker is Ready already, or its machine does not answer.")]
     public Output<bool> Restarted { get; set; } = default!;
@@ -32,6 +32,8 @@ public sealed class RestartKubelet : NodeActivity, IOnlyChanges
         scope.Context.Set(Restarted, isRestarted);
         return Progress.Done;
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope, NodeOf(scope));
 
     /// <summary>A restart may have taken effect before a crash or a lost answer. A reboot would then hit a recovering worker.</summary>
     private static Task<bool> HasBegunAsync(ClusterScope scope, string name) =>

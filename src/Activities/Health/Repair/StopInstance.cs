@@ -7,7 +7,8 @@ using Masterplan.Exoscale.Instances;
 namespace Masterplan.Activities.Repair;
 
 [Activity("Masterplan", "Repair", "Powers a worker off, so that nothing writes to its volumes.", DisplayName = "Stop instance")]
-public sealed class StopInstance : CloudNodeActivity, IDisruptsNode
+[Needs(Need.Worker)]
+public sealed class StopInstance : CloudNodeActivity, IPreviewed, IDisruptsNode
 {
     protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node) =>
         await new BrokenWorker(scope, node.Name).FindInstanceAsync() switch
@@ -18,4 +19,6 @@ public sealed class StopInstance : CloudNodeActivity, IDisruptsNode
                 () => scope.Cloud.Instances.StopAsync(instance.Id, scope.CancellationToken)),
             _ => CloudStep.Waiting($"Instance '{node.Name}' is neither running nor stopped"),
         };
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope, NodeOf(scope));
 }

@@ -1,9 +1,9 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 
 [assembly: HealthRule(typeof(LeftoverRule), rank: 15)]
 

@@ -1,4 +1,3 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
@@ -7,6 +6,7 @@ using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 
 [assembly: HealthRule(typeof(MachineRule), rank: 10)]
 

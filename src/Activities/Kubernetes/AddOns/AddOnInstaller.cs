@@ -94,8 +94,11 @@ internal static class AddOnInstaller
             && !live.IsAppliedByUs()
             && scope.Preview is { Stored: { } stored } preview
             && !addOn.IsWanted(stored))
+        {
+            var title = ManifestText.Title(expected);
             preview.Losses.Enqueue(
-                $"{ManifestText.Title(expected)} exists, and is overwritten by the add-on {addOn.Name}.");
+                new(LossKind.Workload, $"{title}/content", $"{title} exists, and is overwritten by the add-on {addOn.Name}."));
+        }
     }
 
     /// <summary>

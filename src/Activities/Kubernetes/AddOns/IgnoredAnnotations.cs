@@ -1,5 +1,6 @@
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.AddOns;
@@ -64,8 +65,11 @@ internal static class IgnoredAnnotations
         var title = $"Ingress {IngressHandover.NameOf(ingress)}";
         var (protecting, others) = (string.Join(", ", ignored[true]), string.Join(", ", ignored[false]));
         if (protecting.Length > 0)
-            scope.Preview!.Losses.Enqueue(
-                $"{title} loses protection, because {controller} ignores {protecting}.");
+        {
+            var text = $"{title} loses protection, because {controller} ignores {protecting}.";
+            scope.Preview!.Losses.Enqueue(new(LossKind.Workload, $"{title}/{protecting}", text));
+        }
+
         if (others.Length > 0)
             scope.Warn($"These annotations of {title} have no effect with {controller}: {others}.");
     }

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Workloads;
 
@@ -104,8 +105,10 @@ internal static class IngressHandover
         }
 
         foreach (var name in names)
-            scope.Preview!.Losses.Enqueue(
-                $"{name} belongs to {leaving}, which gets no more requests from outside.");
+        {
+            var text = $"{name} belongs to {leaving}, which gets no more requests from outside.";
+            scope.Preview!.Losses.Enqueue(new(LossKind.Workload, $"{name}/requests", text));
+        }
     }
 
     public static string? ClassOf(JsonObject ingress) =>

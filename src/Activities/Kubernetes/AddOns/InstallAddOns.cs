@@ -9,6 +9,7 @@ namespace Masterplan.Activities.Kubernetes;
 [Activity("Masterplan", "Kubernetes",
     "Applies the add-ons that the spec asks for, and removes those that it switches off.",
     DisplayName = "Install add-ons")]
+[Needs(Need.ControlPlane, Need.PodNetwork)]
 public sealed class InstallAddOns : ClusterActivity, IPreviewed, IOnlyChanges
 {
     private const string BeforeWorkers = "before-workers";

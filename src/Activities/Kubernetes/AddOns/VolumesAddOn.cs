@@ -47,6 +47,12 @@ internal sealed record VolumesAddOn() : AddOn(AddOnManifests.Volumes, "the volum
     {
         if (!values.Spec.OffersKeptVolumes())
             objects.RemoveAll(item => (string?)item["reclaimPolicy"] == "Retain");
+        if (values.Spec.WaitsForAttachments())
+            return;
+
+        var containers = objects.SelectMany(item => item.Fields("spec.template.spec.containers"));
+        var attacher = containers.Single(container => $"{container?["name"]}" == "csi-attacher")!;
+        attacher["args"]!.AsArray().RemoveAll(flag => $"{flag}".StartsWith("--timeout=", StringComparison.Ordinal));
     }
 
     private static VolumeKey? KeyOf(ClusterScope scope) => scope.Secrets.FindVolumeKey(scope.Cluster);

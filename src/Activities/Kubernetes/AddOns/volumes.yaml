@@ -1,7 +1,7 @@
-# Exoscale's CSI driver with its sidecars. 0.34.2 and 0.34.3 never release a volume that somebody else has detached, as a removal of its node does:
-# they look for the API's message in an error of egoscale 3.1.38, which no longer contains it.
+# Exoscale's CSI driver with its sidecars.
 #
-# Everything is as in the driver's folder deployment/0.34.1, except that:
+# Everything is as in the driver's folder deployment/0.34.7, except that:
+# - the attacher waits two minutes, because a real attachment can outlast its default of 15 s
 # - volumes and snapshots are named after the cluster, so that a teardown finds them
 # - the controllers look at this zone only
 # - the storage class and the class of snapshots are the default ones
@@ -321,7 +321,7 @@ spec:
         - {name: socket-dir, mountPath: /csi}
       - name: csi-attacher
         image: "{{images.volumeAttacher}}"
-        args: [--csi-address=/csi/csi.sock, --leader-election]
+        args: [--csi-address=/csi/csi.sock, --leader-election, --timeout=2m]
         resources: {requests: {cpu: 10m, memory: 20Mi}, limits: {memory: 500Mi}}
         volumeMounts:
         - {name: socket-dir, mountPath: /csi}

@@ -8,7 +8,7 @@ namespace Masterplan.Activities.Kubernetes.Admission;
 // requests until then.
 [Activity("Masterplan", "Kubernetes", "After a restore, lets admission webhooks fail open that could keep the control plane or their own "
     + "pods from starting. 'Enforce webhooks' undoes it.", DisplayName = "Relax webhooks")]
-public sealed class RelaxWebhooks : ClusterActivity, IUnplanned, IOnlyChanges
+public sealed class RelaxWebhooks : ClusterActivity, IPreviewed, IOnlyChanges
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
@@ -28,6 +28,9 @@ public sealed class RelaxWebhooks : ClusterActivity, IUnplanned, IOnlyChanges
 
         return Progress.NotYet($"No API server answers yet: {silence}");
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) =>
+        scope.DescribeIfDrawnAsync("Admission webhooks that could block the control plane fail open until 'Enforce webhooks'.");
 
     private static async Task RelaxAsync(ClusterScope scope, KubernetesApi api)
     {

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Applications;
@@ -19,7 +20,7 @@ internal sealed class Adoption(ClusterScope scope, ClusterObjects objects, Owner
             return taken.ConvertAll(one => $"{one.Subject} exists, and Masterplan did not install it. {Remedy}");
 
         foreach (var (subject, loss) in taken)
-            scope.Preview?.Losses.Enqueue($"{subject} is adopted by {inventory.Title}. {loss}");
+            scope.Preview?.Losses.Enqueue(new(LossKind.Workload, $"{subject}/owner", $"{subject} is adopted by {inventory.Title}. {loss}"));
 
         return [];
     }

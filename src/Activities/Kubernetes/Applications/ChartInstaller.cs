@@ -1,6 +1,7 @@
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Workloads;
 
@@ -54,7 +55,8 @@ internal sealed class ChartInstaller(ClusterScope scope, ClusterObjects objects,
         if (await SettledHistoryAsync() is not [.., var last] history)
             return;
 
-        scope.Preview?.Losses.Enqueue($"Chart '{inventory.Name}' is uninstalled from namespace {inventory.Namespace}.");
+        var loss = $"Chart '{inventory.Name}' is uninstalled from namespace {inventory.Namespace}.";
+        scope.Preview?.Losses.Enqueue(new(LossKind.Workload, $"Chart {inventory.Namespace}/{inventory.Name}", loss));
         var doomed = new HashSet<ObjectKey>();
         var spared = new SparedObjects(scope);
         foreach (var key in last.Keys.Where(key => !key.HoldsData() && !spared.Has(key)))
@@ -66,7 +68,7 @@ internal sealed class ChartInstaller(ClusterScope scope, ClusterObjects objects,
             FutureCluster.Of(scope)?.NoteDeleted(found.Key.Id());
             await DependentData.PreviewAsync(scope, objects.Api, found);
             if (key is { Group: "", Kind: "Secret" })
-                scope.Preview?.Losses.Enqueue($"{key} of {inventory.Title} is deleted.");
+                scope.Preview?.Losses.Enqueue(new(LossKind.Workload, $"{key}", $"{key} of {inventory.Title} is deleted."));
         }
 
         var removal = Change.Of(Verbs.Remove, Subjects.Chart, $"{inventory.Namespace}/{inventory.Name}");
@@ -88,7 +90,8 @@ internal sealed class ChartInstaller(ClusterScope scope, ClusterObjects objects,
         if (inventory.DeletesData && history.Count > 0 && inventory.Objects.Where(key => key.HoldsData()).ToList() is [_, ..] data)
         {
             var titles = string.Join(", ", data.Select(key => $"{key.Kind} {key.Name}"));
-            scope.Preview!.DurableLosses.Enqueue($"These are deleted with their data, if {inventory.Title} no longer has them: {titles}.");
+            var loss = $"These are deleted with their data, if {inventory.Title} no longer has them: {titles}.";
+            scope.Preview!.Losses.Enqueue(new(LossKind.StoredObject, $"Chart {inventory.Namespace}/{inventory.Name}/{titles}", loss));
         }
 
         return null;

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 
 namespace Masterplan.Activities.Applications;
 
@@ -18,8 +19,9 @@ internal static class DependentData
         var claims = await api.ItemsAsync($"/api/v1/namespaces/{space}/persistentvolumeclaims", scope.CancellationToken);
         foreach (var name in claims.Select(claim => $"{claim["metadata"]!["name"]}"))
         {
+            var claim = $"PersistentVolumeClaim {space}/{name}";
             if (found.Key.IsNamespace() || IsClaimOf(found, name))
-                preview.DurableLosses.Enqueue($"PersistentVolumeClaim {space}/{name} goes with {found.Key}, and its data too.");
+                preview.Losses.Enqueue(new(LossKind.StoredObject, claim, $"{claim} goes with {found.Key}, and its data too."));
         }
     }
 

@@ -79,11 +79,12 @@ internal sealed class Pruner(ClusterScope scope, ClusterObjects objects, Owners 
             : found.Key.HoldsData() ? ", with all that it holds" : "";
         FutureCluster.Of(scope)?.NoteDeleted(found.Key.Id());
         await DependentData.PreviewAsync(scope, objects.Api, found);
-        var losses = found.Key.HoldsData() ? scope.Preview?.DurableLosses : scope.Preview?.Losses;
-        var loss = $"{found.Key} of {inventory.Title} is deleted{contents}.";
-        losses?.Enqueue(loss);
+        var text = $"{found.Key} of {inventory.Title} is deleted{contents}.";
         if (found.Key.HoldsData())
-            await DataLoss.Of($"Delete {found.Key}", loss).ConfirmAsync(scope);
+            await new DataLoss($"Delete {found.Key}", new Loss(LossKind.StoredObject, $"{found.Key}", text)).ConfirmAsync(scope);
+        else
+            scope.Preview?.Losses.Enqueue(new(LossKind.Workload, $"{found.Key}", text));
+
         if (found.Live!["metadata"]!["deletionTimestamp"] is null)
         {
             // Without the policy, the pods of a Job would stay.

@@ -81,7 +81,7 @@ public sealed class PublishIngress : CloudActivity, IPreviewed
     {
         if (ip is not null)
         {
-            scope.Preview?.Losses.Enqueue($"The address {ip.Ip} of ingress is released.");
+            scope.Preview?.Losses.Enqueue(new(LossKind.Address, $"{ip.Id}", $"The address {ip.Ip} of ingress is released."));
             var holders = (await WorkersAsync(scope)).Where(worker => worker.Has(ip.Id));
             if (await IngressAddress.DetachAsync(scope, ip.Id, [.. holders]) is { IsSettled: false } detaching)
                 return detaching;

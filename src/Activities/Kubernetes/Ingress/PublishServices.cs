@@ -118,7 +118,7 @@ public sealed class PublishServices : CloudActivity, IPreviewed
     {
         foreach (var ip in surplus)
             scope.Preview?.Losses.Enqueue(
-                $"The address {ip.Ip} of Service '{ServiceOf(scope, ip)}' is released.");
+                new(LossKind.Address, $"{ip.Id}", $"The address {ip.Ip} of Service '{ServiceOf(scope, ip)}' is released."));
         var held = (await WorkersAsync(scope))
             .SelectMany(worker => surplus.Where(ip => worker.ElasticIps.Any(held => held.Id == ip.Id))
                 .Select(ip => (Ip: ip, Worker: worker))).ToList();

@@ -12,7 +12,7 @@ public static class Cordon
     public static async Task AddAsync(ClusterScope scope, KubernetesApi api, V1Node node)
     {
         var name = node.Metadata.Name;
-        BodyClaims.Of(scope)?.Note(name);
+        BodyReservations.Of(scope)?.Note(name);
         if (await HoldsAsync(scope, node))
             return;
 
@@ -43,8 +43,8 @@ public static class Cordon
         if (node.GetAnnotation(Annotation) is not { } owner || owner == scope.Run)
             return true;
 
-        var changes = scope.FindService<IUnclaimedChanges>();
-        return changes is null || await changes.IsClaimedAsync(owner, scope.CancellationToken);
+        var changes = scope.FindService<IUnreservedChanges>();
+        return changes is null || await changes.IsReservedAsync(owner, scope.CancellationToken);
     }
 
     internal static Change Adding(string node) => Change.Of(Verbs.Cordon, Subjects.Node, node);

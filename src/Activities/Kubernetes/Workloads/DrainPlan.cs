@@ -1,4 +1,6 @@
 using k8s.Models;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Workloads;
 
 namespace Masterplan.Activities.Kubernetes.Drain;
 
@@ -12,16 +14,17 @@ public static class DrainPlan
     /// What a drain of these pods destroys for good, one sentence each.
     /// The caches of Masterplan's add-ons do not count.
     /// </summary>
-    public static IEnumerable<string> Losses(IEnumerable<V1Pod> pods)
+    public static IEnumerable<string> Losses(IEnumerable<V1Pod> pods) => LossItems(pods).Select(loss => loss.Text);
+
+    internal static IEnumerable<Loss> LossItems(IEnumerable<V1Pod> pods)
     {
         foreach (var pod in Leaving(pods).Where(pod => !IsAddOnWithCache(pod)))
         {
-            var subject = $"Pod '{pod.Namespace()}/{pod.Name()}' on '{pod.Spec?.NodeName}'";
             if (pod.Metadata.OwnerReferences?.Any(owner => owner.Controller == true) != true)
-                yield return $"{subject} has no controller, so nothing starts it again.";
+                yield return LossOf(pod, "pod", "has no controller, so nothing starts it again");
 
             foreach (var volume in (pod.Spec?.Volumes ?? []).Where(volume => volume.Ephemeral is not null))
-                yield return $"{subject} loses the data of its ephemeral volume {volume.Name}.";
+                yield return LossOf(pod, volume.Name, $"loses the data of its ephemeral volume {volume.Name}");
 
             var scratch = (pod.Spec?.Volumes ?? [])
                 .Where(volume => volume.EmptyDir is not null)
@@ -31,9 +34,12 @@ public static class DrainPlan
                 continue;
 
             var volumes = string.Join(", ", scratch);
-            yield return $"{subject} loses the data of its emptyDir volumes: {volumes}.";
+            yield return LossOf(pod, volumes, $"loses the data of its emptyDir volumes: {volumes}");
         }
     }
+
+    private static Loss LossOf(V1Pod pod, string part, string fate) =>
+        PodLosses.Of(pod, LossKind.PodData, part, (name, node) => $"Pod '{name}' on '{node}' {fate}.");
 
     private static bool IsAddOnWithCache(V1Pod pod) =>
         pod.Spec?.ServiceAccountName is "exoscale-csi-controller" or "metrics-server";

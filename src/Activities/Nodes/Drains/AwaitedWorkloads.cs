@@ -37,7 +37,7 @@ internal sealed record AwaitedWorkloads(string Document, IReadOnlyList<WorkloadI
         ClusterScope scope, KubernetesApi api, LiveReplicas replicas)
     {
         var patience = TimeSpan.FromMinutes(scope.Plan.Spec.Maintenance.ExtraReplicaMinutes);
-        var waited = TrackWait(scope.Context, replicas.Id);
+        var waited = TimerOf(scope.Context, replicas.Id).Measure();
         if (await replicas.ObstacleAsync(api, scope.CancellationToken) is { } obstacle)
             return (obstacle.TrimEnd('.'), waited >= patience);
 
@@ -47,19 +47,7 @@ internal sealed record AwaitedWorkloads(string Document, IReadOnlyList<WorkloadI
         return (cause, waited >= patience + SlowStart);
     }
 
-    public static TimeSpan TrackWait(ActivityExecutionContext context, WorkloadId id)
-    {
-        var property = $"{SinceProperty} {id}";
-        var spent = DurableActivity.Spent(context);
-        if (TimeSpan.TryParse(context.GetProperty<string>(property), CultureInfo.InvariantCulture, out var since))
-            return spent - since;
-
-        context.SetProperty(property, spent.ToString("c", CultureInfo.InvariantCulture));
-        return TimeSpan.Zero;
-    }
-
-    public static void EndWait(ActivityExecutionContext context, WorkloadId id) =>
-        context.SetProperty($"{SinceProperty} {id}", "");
+    public static StepTimer TimerOf(ActivityExecutionContext context, WorkloadId id) => new(context, $"{SinceProperty} {id}");
 }
 
 internal sealed class WorkloadException(string message)

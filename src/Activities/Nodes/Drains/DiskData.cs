@@ -15,8 +15,8 @@ internal static class DiskData
     private static readonly string[] SystemFolders =
         ["/dev/", "/etc/", "/lib/", "/proc/", "/run/", "/sys/", "/usr/", "/var/lib/kubelet/", "/var/log/", "/var/run/"];
 
-    /// <summary>One sentence for each volume and folder.</summary>
-    public static async Task<List<string>> LossesAsync(
+    /// <summary>One loss for each volume and folder.</summary>
+    public static async Task<List<Loss>> LossesAsync(
         KubernetesApi api, string name, bool withFolders, CancellationToken cancellationToken)
     {
         // The data stays on the machine if somebody deletes its Node.
@@ -35,7 +35,7 @@ internal static class DiskData
     }
 
     /// <summary>The losses that this consent must cover before the node's machine is deleted.</summary>
-    public static async Task<List<string>> NeedingConsentAsync(
+    public static async Task<List<Loss>> NeedingConsentAsync(
         KubernetesApi api, string name, LossConsent consent, CancellationToken cancellationToken)
     {
         var losses = await LossesAsync(api, name, withFolders: false, cancellationToken);
@@ -44,10 +44,7 @@ internal static class DiskData
 
         foreach (var pod in await api.PodsOnAsync(name, cancellationToken))
         {
-            // A saved plan lists the loss of any replica.
-            var identities = new LossIdentities();
-            identities.Note(pod);
-            var unlisted = LossesOf(pod).Where(loss => consent.Uncovered([identities.Of(loss)]).Count > 0).ToList();
+            var unlisted = consent.Uncovered(LossesOf(pod));
             if (unlisted.Count > 0 && !await IsSuccessorAsync(api, pod, listedAt, cancellationToken))
                 losses.AddRange(unlisted);
         }
@@ -56,12 +53,12 @@ internal static class DiskData
     }
 
     /// <summary>Warns of each loss once in a turn. After a new one, the step must wait until the warning is stored.</summary>
-    public static bool Announce(ActivityExecutionContext context, IEnumerable<string> losses)
+    public static bool Announce(ActivityExecutionContext context, IEnumerable<Loss> losses)
     {
         const string Property = "NamedLosses";
         var owner = Turn.Around(context).FirstOrDefault() ?? context;
         var named = (owner.GetProperty<string>(Property) ?? "").Split('\n');
-        var further = losses.Except(named).ToList();
+        var further = losses.Select(loss => loss.Text).Except(named).ToList();
         if (further.Count == 0)
             return false;
 
@@ -91,13 +88,15 @@ internal static class DiskData
             && pods.Any(pod => pod.Namespace() == claim.NamespaceProperty && Workload.ClaimsOf(pod).Contains(claim.Name));
     }
 
-    private static string LossOf(V1PersistentVolume volume, string node)
+    private static Loss LossOf(V1PersistentVolume volume, string node)
     {
         var owner = volume.Spec.ClaimRef is { } claim ? $" of claim '{claim.NamespaceProperty}/{claim.Name}'" : "";
-        return $"PersistentVolume '{volume.Name()}'{owner} loses its data, which is on the disk of '{node}'.";
+        var text = $"PersistentVolume '{volume.Name()}'{owner} loses its data, which is on the disk of '{node}'.";
+        var key = $"{node}/{volume.Name()}/{volume.Spec.ClaimRef?.NamespaceProperty}/{volume.Spec.ClaimRef?.Name}";
+        return new(LossKind.LocalData, key, text);
     }
 
-    public static IEnumerable<string> LossesOf(V1Pod pod)
+    private static IEnumerable<Loss> LossesOf(V1Pod pod)
     {
         var isSystemAgent = pod.Namespace() == "kube-system" && DrainPlan.Leaving([pod]).Count == 0;
         if (isSystemAgent)
@@ -111,7 +110,8 @@ internal static class DiskData
             where volume.HostPath is { } folder && MayHoldData(folder.Path)
             where mounts[volume.Name].DefaultIfEmpty().Any(mount => mount?.ReadOnlyProperty != true)
             let path = volume.HostPath.Path
-            select $"Pod '{pod.Namespace()}/{pod.Name()}' loses the data of its hostPath {path} on '{pod.Spec?.NodeName}'.";
+            select PodLosses.Of(
+                pod, LossKind.LocalData, path, (name, node) => $"Pod '{name}' loses the data of its hostPath {path} on '{node}'.");
     }
 
     private static bool MayHoldData(string path) =>

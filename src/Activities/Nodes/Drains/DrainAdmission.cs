@@ -1,45 +1,45 @@
 using k8s.Models;
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Drains;
 
-/// <summary>Every drain claims its node here, so that no workflow drains more nodes than allowed.</summary>
+/// <summary>Every drain reserves its node here, so that no workflow drains more nodes than allowed.</summary>
 internal sealed class DrainAdmission(ClusterScope scope, KubernetesApi api, V1Node node)
 {
     private const string AdmittedProperty = "Admitted";
 
-    /// <summary>A claim without its cordon ends after this time, in case its run was cancelled.</summary>
+    /// <summary>A reservation without its cordon ends after this time, in case its run was cancelled.</summary>
     private static readonly TimeSpan Reservation = TimeSpan.FromMinutes(5);
 
-    private readonly ClaimBook _claims = scope.Service<ClaimBook>();
-    private readonly ClaimKey _key = new(scope.Cluster, ClaimKinds.Nodes);
+    private readonly ReservationBook _reservations = scope.Service<ReservationBook>();
+    private readonly ReservationKey _key = new(scope.Cluster, ReservationKinds.Nodes);
 
-    /// <summary>Null if the drain may begin, or has begun. Without an API server, a rollback must still proceed.</summary>
-    public static async Task<Progress?> WaitAsync(ClusterScope scope, string name)
+    /// <summary>Done if the drain may begin, or has begun. Without an API server, a rollback must still proceed.</summary>
+    public static async Task<Progress> WaitAsync(ClusterScope scope, string name)
     {
         if (scope.Context.GetProperty<bool>(AdmittedProperty))
-            return null;
+            return Progress.Done;
         if (await scope.FindApiServerAsync() is not { } api)
-            return null;
+            return Progress.Done;
         if (await api.NodeAsync(name, scope.CancellationToken) is not { } node)
-            return null;
+            return Progress.Done;
 
         await Freeze.PassAsync(scope, name);
-        if (await new DrainAdmission(scope, api, node).ClaimAsync() is { } refusal)
+        if (await new DrainAdmission(scope, api, node).ReserveAsync() is { } refusal)
             return Progress.NotYet(refusal);
 
         scope.Context.SetProperty(AdmittedProperty, true);
-        return null;
+        return Progress.Done;
     }
 
     private static bool HasOurCordon(V1Node node) => node.GetAnnotation(Cordon.Annotation) is not null;
 
-    private async Task<string?> ClaimAsync()
+    private async Task<string?> ReserveAsync()
     {
         var situation = await scope.SituationAsync();
         if (!await CostsAvailabilityAsync(situation))
@@ -48,23 +48,23 @@ internal sealed class DrainAdmission(ClusterScope scope, KubernetesApi api, V1No
         var ended = await EndedAsync(situation);
         // A run that ended while the cluster refused changes has left its cordon.
         var hasLeftovers = ended.Exists(old => old.Run != scope.Run && situation.Find(old.Run) is null);
-        if (hasLeftovers && scope.FindService<IUnclaimedChanges>() is { } unclaimed)
-            await unclaimed.UndoAsync(scope);
+        if (hasLeftovers && scope.FindService<IUnreservedChanges>() is { } unreserved)
+            await unreserved.UndoAsync(scope);
 
-        var claim = new DrainClaim(node.Name(), scope.Run, situation.Now);
+        var reservation = new DrainReservation(node.Name(), scope.Run, situation.Now);
         var verdict = Verdict.Yes;
-        Change(claims =>
+        Change(reservations =>
         {
-            claims.RemoveAll(ended.Contains);
-            verdict = Arbiter.Decide(new Request.Drain(claim.Run, claim.Node), situation with { Drains = claims });
-            return verdict.IsYes ? Replaced(claims, claim) : claims;
+            reservations.RemoveAll(ended.Contains);
+            verdict = Arbiter.Decide(new Request.Drain(reservation.Run, reservation.Node), situation with { Drains = reservations });
+            return verdict.IsYes ? Replaced(reservations, reservation) : reservations;
         });
         if (!verdict.IsYes)
             return verdict.Refusal;
 
         var current = await api.NodeAsync(node.Name(), scope.CancellationToken) ?? node;
         await Cordon.AddAsync(scope, api, current);
-        Change(claims => Replaced(claims, claim with { IsCordoned = true }));
+        Change(reservations => Replaced(reservations, reservation with { IsCordoned = true }));
         return null;
     }
 
@@ -80,17 +80,17 @@ internal sealed class DrainAdmission(ClusterScope scope, KubernetesApi api, V1No
         return !isRemoval && scope.Plan.SpareCalled(node.Name()) is null;
     }
 
-    /// <summary>The claims are read before the nodes, so that each cordon which they report is seen.</summary>
-    private async Task<List<DrainClaim>> EndedAsync(Situation situation)
+    /// <summary>The reservations are read before the nodes, so that each cordon which they report is seen.</summary>
+    private async Task<List<DrainReservation>> EndedAsync(Situation situation)
     {
-        var ended = new List<DrainClaim>();
-        foreach (var claim in situation.Drains)
+        var ended = new List<DrainReservation>();
+        foreach (var reservation in situation.Drains)
         {
-            var isOfActiveRun = claim.Run == scope.Run || situation.Find(claim.Run) is not null;
-            var isReserved = !claim.IsCordoned && situation.Now - claim.Since < Reservation;
-            var isInForce = isOfActiveRun && (isReserved || await IsAwayAsync(claim.Node));
+            var isOfActiveRun = reservation.Run == scope.Run || situation.Find(reservation.Run) is not null;
+            var isReserved = !reservation.IsCordoned && situation.Now - reservation.Since < Reservation;
+            var isInForce = isOfActiveRun && (isReserved || await IsAwayAsync(reservation.Node));
             if (!isInForce)
-                ended.Add(claim);
+                ended.Add(reservation);
         }
 
         return ended;
@@ -105,9 +105,9 @@ internal sealed class DrainAdmission(ClusterScope scope, KubernetesApi api, V1No
         return scope.Plan.FindNode(name) is not null;
     }
 
-    private static List<DrainClaim> Replaced(List<DrainClaim> claims, DrainClaim claim) =>
-        [.. claims.Where(other => other.Node != claim.Node), claim];
+    private static List<DrainReservation> Replaced(List<DrainReservation> reservations, DrainReservation reservation) =>
+        [.. reservations.Where(other => other.Node != reservation.Node), reservation];
 
-    private void Change(Func<List<DrainClaim>, List<DrainClaim>> change) =>
-        _claims.Change<List<DrainClaim>>(_key, claims => change(claims ?? []));
+    private void Change(Func<List<DrainReservation>, List<DrainReservation>> change) =>
+        _reservations.Change<List<DrainReservation>>(_key, reservations => change(reservations ?? []));
 }

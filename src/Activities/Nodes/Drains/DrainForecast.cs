@@ -29,14 +29,20 @@ internal sealed class DrainForecast(ClusterPlan plan, IReadOnlyCollection<string
         ClusterMoment end,
         int atOnce)
     {
-        var fates = new DrainReplay(present, workloads, atOnce).Play(drains, end);
+        var replay = new DrainReplay(present, workloads, atOnce);
+        var fates = replay.Play(drains, end);
         var drained = drains.Select(drain => drain.Node).OfType<string>().ToHashSet();
         var rules = new DrainForecast(drains[0].Moment.Plan, drained, atOnce);
+        var starting =
+            from workload in workloads
+            where drained.Count > 0 && !fates.ContainsKey(workload.Id) && replay.StartsMeanwhile(workload)
+            select Interrupted(workload, "none of its pods is ready now, and a drain may follow its start");
         return
         [
             .. workloads
                 .Where(workload => fates.ContainsKey(workload.Id))
                 .Select(workload => rules.Of(workload, fates[workload.Id]))
+                .Concat(starting)
                 .Where(one => one.Kind != WorkloadId.Pod
                     || one.Outcome == WorkloadForecast.Blocks
                     || one.Loss is not null)

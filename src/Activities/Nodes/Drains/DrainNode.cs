@@ -1,6 +1,6 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Drains;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 using Masterplan.Activities.Workloads;
@@ -24,7 +24,7 @@ public sealed class DrainNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrupt
     [Output(DisplayName = "Error", Description = IMayFail.AboutError)]
     public Output<string> Error { get; set; } = default!;
 
-    bool IMayFail.TakesClaims => true;
+    bool IMayFail.TakesReservations => true;
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
@@ -32,26 +32,34 @@ public sealed class DrainNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrupt
         var forGood = scope.Context.Get(ForGood);
 
         // A drained master is rebooted or deleted next.
-        return await scope.Interlock.ObstacleAsync(scope, name, Stakes.ApiServer)
-            ?? await AdvanceAsync(scope, name, forGood)
-            ?? Progress.Done;
+        var permission = await scope.Interlock.AskAsync(scope, name, Stakes.ApiServer);
+        if (!permission.IsDone)
+            return permission;
+
+        return await AdvanceAsync(scope, name, forGood);
     }
 
-    /// <summary>Null once the node is drained.</summary>
-    internal static async Task<Progress?> AdvanceAsync(ClusterScope scope, string name, bool forGood)
+    internal static async Task<Progress> AdvanceAsync(ClusterScope scope, string name, bool forGood)
     {
         if (forGood && !NodeDrain.HasBegun(scope.Context))
             await ConfirmLossesAsync(scope, name);
-        if (await scope.Service<IGate>().PrepareDrainAsync(scope, name) is { } preparing)
-            return preparing;
-        if (await DrainAdmission.WaitAsync(scope, name) is { } limited)
-            return limited;
+
+        var preparation = await scope.Service<IGate>().PrepareDrainAsync(scope, name);
+        if (!preparation.IsDone)
+            return preparation;
+
+        var admission = await DrainAdmission.WaitAsync(scope, name);
+        if (!admission.IsDone)
+            return admission;
 
         var api = await scope.AnyApiServerAsync();
         var node = forGood
             ? await api.NodeAsync(name, scope.CancellationToken)
             : await NodeDrain.RegisteredAsync(scope, api, name);
-        return node is null ? null : await NodeDrain.AdvanceAsync(scope, api, node, forGood);
+        if (node is null)
+            return Progress.Done;
+
+        return await NodeDrain.AdvanceAsync(scope, api, node, forGood);
     }
 
     /// <summary>After its eviction, no pod shows any more that a folder has data.</summary>
@@ -61,8 +69,7 @@ public sealed class DrainNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrupt
             return;
 
         var losses = await DiskData.NeedingConsentAsync(api, node, await LossConsent.OfAsync(scope), scope.CancellationToken);
-        if (losses.Count > 0)
-            await DataLoss.OfVolumes(node, losses).ConfirmAsync(scope);
+        await DataLoss.OfVolumes(node, losses).ConfirmAsync(scope);
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => PreviewAsync(scope, NodeOf(scope), scope.Context.Get(ForGood));
@@ -75,6 +82,6 @@ public sealed class DrainNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrupt
             return;
 
         foreach (var loss in await DiskData.LossesAsync(api, name, withFolders: true, scope.CancellationToken))
-            scope.Preview!.DurableLosses.Enqueue(loss);
+            scope.Preview!.Losses.Enqueue(loss);
     }
 }

@@ -28,7 +28,7 @@ internal sealed class DrainPreview
     {
         if (await scope.FindApiServerAsync() is not { } api)
         {
-            scope.Preview!.Losses.Enqueue("The pods could not be listed, so more may be lost: No API server is ready.");
+            scope.Preview!.Losses.Enqueue(Loss.Unknown("The pods could not be listed, so more may be lost: No API server is ready."));
             return;
         }
 
@@ -38,9 +38,7 @@ internal sealed class DrainPreview
             await CordonAsync(scope, api, node ?? new() { Metadata = new() { Name = name } });
 
         var pods = await api.PodsOnAsync(name, scope.CancellationToken);
-        foreach (var pod in pods)
-            scope.Preview!.Part<LossIdentities>().Note(pod);
-        foreach (var loss in DrainPlan.Losses(pods))
+        foreach (var loss in DrainPlan.LossItems(pods))
             scope.Preview!.Losses.Enqueue(loss);
 
         await scope.ListAsync([.. DrainPlan.Leaving(pods).Select(pod => NodeDrain.Eviction(pod, name))]);
@@ -171,7 +169,7 @@ internal sealed class DrainPreview
 
             var runsNow = present.Nodes.Any(node => NodeFit.RunsDaemon(node, template));
             if (runsNow && !nodes.Exists(node => NodeFit.RunsDaemon(node, template)))
-                scope.Preview!.Losses.Enqueue($"{id} matches no node after the run.");
+                scope.Preview!.Losses.Enqueue(new(LossKind.Workload, $"{id}/nodes", $"{id} matches no node after the run."));
         }
     }
 
@@ -181,7 +179,10 @@ internal sealed class DrainPreview
         var (preview, moment) = (scope.Preview!, _drains[^1].Moment);
         var mayChange = moment.Unknown.Contains(workload.Namespace);
         if (workload.Loss is { } loss)
-            preview.Losses.Enqueue(mayChange ? $"{loss} A changed chart may prevent that." : loss);
+        {
+            var text = mayChange ? $"{loss} A changed chart may prevent that." : loss;
+            preview.Losses.Enqueue(new(LossKind.Workload, $"{workload.Id}/{workload.Outcome}", text));
+        }
 
         var findings = DrainForecast.WebhookObstacles([workload]).ToList();
         foreach (var pod in workload.ExtraReplica || moment.Changes(Budget.Kind) ? [] : pods)

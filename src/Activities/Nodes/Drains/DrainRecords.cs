@@ -15,14 +15,14 @@ internal sealed record ExtraReplica(WorkloadId Workload, string Run, string Node
 
 internal sealed record SpareWorker(string Name, string Run);
 
-/// <summary>The claims on what drains have added to a cluster.</summary>
-internal sealed class DrainRecords(ClaimBook claims)
+/// <summary>The reservations on what drains have added to a cluster.</summary>
+internal sealed class DrainRecords(ReservationBook reservations)
 {
     public Task<IReadOnlyList<ExtraReplica>> ReplicasAsync(string cluster, CancellationToken cancellationToken) =>
-        claims.ListAsync<ExtraReplica>(cluster, ClaimKinds.Replicas, cancellationToken);
+        reservations.ListAsync<ExtraReplica>(cluster, ReservationKinds.Replicas, cancellationToken);
 
     public Task<IReadOnlyList<SpareWorker>> SparesAsync(string cluster, CancellationToken cancellationToken) =>
-        claims.ListAsync<SpareWorker>(cluster, ClaimKinds.Spares, cancellationToken);
+        reservations.ListAsync<SpareWorker>(cluster, ReservationKinds.Spares, cancellationToken);
 
     public async Task<bool> HasAnyOfAsync(string cluster, string run, CancellationToken cancellationToken)
     {
@@ -35,14 +35,14 @@ internal sealed class DrainRecords(ClaimBook claims)
     }
 
     /// <summary>False if the drain of another node was faster.</summary>
-    public bool TryAdd(string cluster, ExtraReplica extra) => claims.TryAdd(KeyOf(cluster, extra), extra);
+    public bool TryAdd(string cluster, ExtraReplica extra) => reservations.TryAdd(KeyOf(cluster, extra), extra);
 
-    public void Save(string cluster, ExtraReplica extra) => claims.Save(KeyOf(cluster, extra), extra);
+    public void Save(string cluster, ExtraReplica extra) => reservations.Save(KeyOf(cluster, extra), extra);
 
     public void Save(string cluster, SpareWorker spare) =>
-        claims.Save(new(cluster, ClaimKinds.Spares, spare.Name), spare);
+        reservations.Save(new(cluster, ReservationKinds.Spares, spare.Name), spare);
 
-    public void ForgetSpare(string cluster, string name) => claims.Delete(new(cluster, ClaimKinds.Spares, name));
+    public void ForgetSpare(string cluster, string name) => reservations.Delete(new(cluster, ReservationKinds.Spares, name));
 
     /// <summary>An autoscaler's minimum goes first, or it would add the replica again.</summary>
     public async Task RestoreAsync(
@@ -52,9 +52,9 @@ internal sealed class DrainRecords(ClaimBook claims)
         foreach (var field in extra.Fields.OrderBy(field => Array.IndexOf(order, field.Name)))
             await field.RestoreAsync(api, cancellationToken);
 
-        claims.Delete(KeyOf(cluster, extra));
+        reservations.Delete(KeyOf(cluster, extra));
     }
 
-    private static ClaimKey KeyOf(string cluster, ExtraReplica extra) =>
-        new(cluster, ClaimKinds.Replicas, $"{extra.Workload.Namespace}/{extra.Workload.Name}");
+    private static ReservationKey KeyOf(string cluster, ExtraReplica extra) =>
+        new(cluster, ReservationKinds.Replicas, $"{extra.Workload.Namespace}/{extra.Workload.Name}");
 }

@@ -1,4 +1,5 @@
 using k8s.Models;
+using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Workloads;
 
@@ -40,6 +41,7 @@ internal sealed class DrainReplay(PresentCluster present, IReadOnlyList<Workload
     private readonly Placement _placement = new(present);
     private readonly Dictionary<WorkloadId, Workload> _workloads = workloads.ToDictionary(one => one.Id);
     private readonly Dictionary<WorkloadId, Fate> _fates = [];
+    private readonly HashSet<string> _readyNodes = [.. present.Nodes.Where(node => node.IsReady()).Select(node => node.Name())];
 
     public Dictionary<WorkloadId, Fate> Play(IReadOnlyList<PlannedDrain> drains, ClusterMoment end)
     {
@@ -70,6 +72,11 @@ internal sealed class DrainReplay(PresentCluster present, IReadOnlyList<Workload
 
         return _fates;
     }
+
+    /// <summary>Whether it has no working node now, and gets one in the run. No replay can know which node is Ready first.</summary>
+    public bool StartsMeanwhile(Workload workload) =>
+        workload.Pods.All(pod => !Workload.IsReady(pod) && !_readyNodes.Contains(pod.Spec.NodeName ?? ""))
+        && _placement.Of(workload.Id).Exists(pod => pod.Node is not null);
 
     private Fate FateOf(WorkloadId id) => _fates.GetValueOrDefault(id) ?? (_fates[id] = new());
 

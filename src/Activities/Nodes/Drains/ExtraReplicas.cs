@@ -78,11 +78,11 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
 
         var others = await scope.OtherRunsAsync();
         var active = others.Select(run => run.Id).Append(scope.Run).ToList();
-        var byClaim = extras.ToLookup(extra => active.Contains(extra.Run));
-        foreach (var left in byClaim[false])
+        var byReservation = extras.ToLookup(extra => active.Contains(extra.Run));
+        foreach (var left in byReservation[false])
             await RestoreAsync(scope, api, left);
 
-        return [.. byClaim[true]];
+        return [.. byReservation[true]];
     }
 
     /// <summary>A pod that is not ready serves nobody, so its eviction leaves no gap.</summary>
@@ -127,7 +127,7 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
         if (workload.Budget?.AllowsNow == false || !await IsServedElsewhereAsync(workload))
             return await WaitAsync(workload, isOwn ? extra : null);
 
-        AwaitedWorkloads.EndWait(scope.Context, workload.Id);
+        AwaitedWorkloads.TimerOf(scope.Context, workload.Id).Reset();
         if (isOwn)
             Raised.Add(workload.Id);
         return null;
@@ -176,7 +176,7 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
         }
         catch (OperationCanceledException)
         {
-            // The cleanup of a cancelled parent may have dropped the claim before the number was raised.
+            // The cleanup of a cancelled parent may have dropped the reservation before the number was raised.
             _records.TryAdd(scope.Cluster, extra);
             throw;
         }
@@ -225,7 +225,7 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
 
     private async Task<string?> WaitAsync(Workload workload, ExtraReplica? extra)
     {
-        var waited = AwaitedWorkloads.TrackWait(scope.Context, workload.Id);
+        var waited = AwaitedWorkloads.TimerOf(scope.Context, workload.Id).Measure();
         var minutes = scope.Plan.Spec.Maintenance.ExtraReplicaMinutes;
         var patience = TimeSpan.FromMinutes(minutes) + TimeSpan.FromSeconds(MinReadySeconds(workload));
         if (waited < patience)
@@ -237,7 +237,7 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
         if (objection is not null)
             throw objection;
 
-        AwaitedWorkloads.EndWait(scope.Context, workload.Id);
+        AwaitedWorkloads.TimerOf(scope.Context, workload.Id).Reset();
         scope.Context.SetProperty($"{GivenUpProperty} {workload.Id}", _name);
         scope.Warn($"No other replica of {workload.Id} was ready after {minutes} min{Cause(workload)}. "
             + $"The drain of '{_name}' continues without one.");

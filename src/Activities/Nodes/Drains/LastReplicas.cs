@@ -116,14 +116,14 @@ internal sealed class LastReplicas(ClusterScope scope, KubernetesApi api, LastRe
     /// </summary>
     private async Task<HashSet<WorkloadId>> BoundByVolumeAsync(List<LiveReplicas> workloads)
     {
-        var claims =
+        var reservations =
             from replicas in workloads
             from name in replicas.Controller.Strings("spec.template.spec.volumes.persistentVolumeClaim.claimName")
             select (replicas.Id, $"/api/v1/namespaces/{replicas.Id.Namespace}/persistentvolumeclaims/{name}");
         var bound = new HashSet<WorkloadId>();
-        foreach (var (id, path) in claims)
+        foreach (var (id, path) in reservations)
         {
-            if (await api.GetAsync(path, _token) is { } claim && !Workload.IsShared(claim))
+            if (await api.GetAsync(path, _token) is { } reservation && !Workload.IsShared(reservation))
                 bound.Add(id);
         }
 

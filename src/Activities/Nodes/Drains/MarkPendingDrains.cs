@@ -9,7 +9,7 @@ namespace Masterplan.Activities.Kubernetes.Drain;
 [Activity("Masterplan", "Kubernetes",
     "Taints workers with PreferNoSchedule until they are uncordoned, so that evicted pods avoid them.",
     DisplayName = "Mark pending drains")]
-public sealed class MarkPendingDrains : ClusterActivity, IUnplanned, IOnlyChanges
+public sealed class MarkPendingDrains : ClusterActivity, IPreviewed, IOnlyChanges
 {
     [Input(
         DisplayName = "Workers",
@@ -30,4 +30,7 @@ public sealed class MarkPendingDrains : ClusterActivity, IUnplanned, IOnlyChange
 
         return Progress.Done;
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) =>
+        scope.DescribeIfDrawnAsync("The named workers get the taint PreferNoSchedule, and all others lose it.");
 }

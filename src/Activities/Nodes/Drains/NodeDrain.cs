@@ -26,14 +26,12 @@ internal static class NodeDrain
         if (await api.NodeAsync(name, scope.CancellationToken) is { } node)
             return node;
 
-        var message = $"Node '{name}' is not registered with cluster '{scope.Cluster}'. "
-            + $"Run `masterplan bootstrap {scope.Cluster}` to bring it back, then retry the step.";
-        throw new KubernetesException(message, isTransient: false);
+        var message = $"Node '{name}' is not registered with cluster '{scope.Cluster}'.";
+        throw new KubernetesException(message, isTransient: false) { Cause = Causes.NotRegistered };
     }
 
-    // Null once the drain is done.
     // Accepted evictions are enough on an unready node that leaves for good, as no kubelet ends its pods.
-    public static async Task<Progress?> AdvanceAsync(
+    public static async Task<Progress> AdvanceAsync(
         ClusterScope scope, KubernetesApi api, V1Node node, bool forGood = false)
     {
         // Pods may have arrived since somebody has removed the cordon.
@@ -51,7 +49,7 @@ internal static class NodeDrain
             return evicting;
 
         TurnDrain.Of(scope, name)?.NoteEnd(pods);
-        return null;
+        return Progress.Done;
     }
 
     public static bool HasBegun(ActivityExecutionContext context) => context.GetProperty<string>(FoundProperty) is [_, ..];
@@ -164,7 +162,7 @@ internal static class NodeDrain
         var losses = forGood
             ? await DiskData.LossesAsync(api, node, withFolders: true, scope.CancellationToken)
             : [];
-        losses.AddRange(DrainPlan.Losses(pods));
+        losses.AddRange(DrainPlan.LossItems(pods));
         context.SetProperty(FoundProperty, JsonSerializer.Serialize(pods.Select(Identity)));
         if (!DiskData.Announce(context, losses))
             return null;

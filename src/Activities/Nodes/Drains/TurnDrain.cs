@@ -20,7 +20,7 @@ internal sealed class TurnDrain(ClusterScope scope, string node, OwedDrain owed,
         return drain is null ? null : new(scope, node, drain, keeper);
     }
 
-    private bool IsForGood => owed.IsForGood;
+    public bool IsForGood => owed.IsForGood;
 
     public void NoteStart() => keeper.SetProperty(Turn.StayingKey, Unfinished);
 
@@ -51,14 +51,14 @@ internal sealed class TurnDrain(ClusterScope scope, string node, OwedDrain owed,
         });
     }
 
-    /// <summary>Drains the node within the current step. Null once that is done.</summary>
-    public async Task<Progress?> RepeatAsync()
+    /// <summary>Drains the node within the current step.</summary>
+    public async Task<Progress> RepeatAsync()
     {
-        if (await DrainNode.AdvanceAsync(scope.OnBehalfOf(owed.Run), node, IsForGood) is { } draining)
-            return draining;
+        var drain = await DrainNode.AdvanceAsync(scope.OnBehalfOf(owed.Run), node, IsForGood);
+        if (drain.IsDone)
+            NodeDrain.ForgetPods(scope.Context);
 
-        NodeDrain.ForgetPods(scope.Context);
-        return null;
+        return drain;
     }
 
     /// <summary>Lists the drain that the branch of a plan has missed.</summary>

@@ -1,7 +1,7 @@
 using k8s.Models;
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Drains;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 using Masterplan.Activities.Workloads;
@@ -30,7 +30,7 @@ public sealed class UncordonNode : NodeActivity, IPreviewed, IOnlyChanges, IMayF
     }
 
     private protected override bool CleansUpAfter(ClusterScope scope, string name) =>
-        DrainClaim.Of(scope.Service<ClaimBook>(), scope.Cluster).Exists(claim => claim.Node == name);
+        DrainReservation.Of(scope.Service<ReservationBook>(), scope.Cluster).Exists(reservation => reservation.Node == name);
 
     internal static async Task UncordonAsync(ClusterScope scope, string name, bool onlyOwn)
     {
@@ -40,15 +40,15 @@ public sealed class UncordonNode : NodeActivity, IPreviewed, IOnlyChanges, IMayF
         if (onlyOwn && node.GetAnnotation(Cordon.Annotation) != scope.Run)
             return;
 
-        var claims = scope.Service<ClaimBook>();
-        var claim = DrainClaim.Of(claims, scope.Cluster).Find(one => one.Node == name && one.IsCordoned);
+        var reservations = scope.Service<ReservationBook>();
+        var reservation = DrainReservation.Of(reservations, scope.Cluster).Find(one => one.Node == name && one.IsCordoned);
         await scope.ChangeAsync(
             [Cordon.Removing(name)],
             () => Cordon.RemoveAsync(api, node, scope.CancellationToken),
             isMade => isMade);
-        BodyClaims.Of(scope)?.Forget(name);
+        BodyReservations.Of(scope)?.Forget(name);
         if (scope.Preview is null)
-            claim?.End(claims, scope.Cluster);
+            reservation?.End(reservations, scope.Cluster);
     }
 
     async Task IPreviewed.PreviewAsync(ClusterScope scope)

@@ -20,8 +20,8 @@ internal sealed record UnseenCommand(string Id, string Run, string Node, string?
     /// <summary>The run would have removed its cordon by now.</summary>
     public bool OwesUncordon { get; init; }
 
-    public static Task<IReadOnlyList<UnseenCommand>> ListAsync(ClaimBook claims, string cluster, CancellationToken token) =>
-        claims.ListAsync<UnseenCommand>(cluster, ClaimKinds.Commands, token);
+    public static Task<IReadOnlyList<UnseenCommand>> ListAsync(ReservationBook reservations, string cluster, CancellationToken token) =>
+        reservations.ListAsync<UnseenCommand>(cluster, ReservationKinds.Commands, token);
 
     /// <summary>A command that only reads, or has never started, has no record of a change.</summary>
     public static async Task NoteAsync(ClusterScope scope, string id, string node, bool isCancelled)
@@ -31,15 +31,15 @@ internal sealed record UnseenCommand(string Id, string Run, string Node, string?
             return;
 
         var machine = (await scope.FindInstanceAsync(node))?.ResourceId;
-        new UnseenCommand(id, scope.Run, node, machine) { IsCancelled = isCancelled }.Save(scope.Service<ClaimBook>(), scope.Cluster);
+        new UnseenCommand(id, scope.Run, node, machine) { IsCancelled = isCancelled }.Save(scope.Service<ReservationBook>(), scope.Cluster);
     }
 
     /// <summary>Stops the cancelled commands, and forgets those that have ended. Null if none is left.</summary>
     public static async Task<Progress?> WaitAsync(ClusterScope scope, Func<UnseenCommand, bool> matters)
     {
         Progress? waiting = null;
-        var claims = scope.Service<ClaimBook>();
-        foreach (var command in (await ListAsync(claims, scope.Cluster, scope.CancellationToken)).Where(matters))
+        var reservations = scope.Service<ReservationBook>();
+        foreach (var command in (await ListAsync(reservations, scope.Cluster, scope.CancellationToken)).Where(matters))
         {
             if (await command.WhyOpenAsync(scope) is { } reason)
             {
@@ -49,13 +49,13 @@ internal sealed record UnseenCommand(string Id, string Run, string Node, string?
 
             if (command.OwesUncordon)
                 await command.UncordonAsync(scope);
-            claims.Delete(new(scope.Cluster, ClaimKinds.Commands, command.Id));
+            reservations.Delete(new(scope.Cluster, ReservationKinds.Commands, command.Id));
         }
 
         return waiting;
     }
 
-    public void Save(ClaimBook claims, string cluster) => claims.Save(new(cluster, ClaimKinds.Commands, Id), this);
+    public void Save(ReservationBook reservations, string cluster) => reservations.Save(new(cluster, ReservationKinds.Commands, Id), this);
 
     private async Task<string?> WhyOpenAsync(ClusterScope scope)
     {

@@ -107,6 +107,4 @@ public sealed class WaitForWorkloads : ClusterActivity, IUnplanned, ISafeguard
         scope.Warn($"{text}.");
         return Progress.Done;
     }
-
-    private sealed record Shortfall(WorkloadId Workload, string Text, bool IsOverdue);
 }

@@ -23,8 +23,10 @@ internal sealed class HaproxyChange(ClusterScope scope, INode node, NodeConfigur
     /// <summary>Gives new files to an haproxy that can reload. Returns the changes that are left.</summary>
     public async Task<NodeChanges> ReloadAsync(NodeChanges changes)
     {
-        if (desired.Haproxy is not { Reloads: true } pod || !changes.Found.ContainsKey(pod.Manifest.Path))
+        var pod = desired.Haproxy;
+        if (pod is null || !pod.Reloads || !changes.Found.ContainsKey(pod.Manifest.Path))
             return changes;
+
         var mark = HaproxyFiles.ReloadDue;
         var files = changes.Files.Where(HaproxyFiles.Includes).ToList();
         if (files.Count == 0 && !changes.Found.ContainsKey(mark.Path))
@@ -46,13 +48,16 @@ internal sealed class HaproxyChange(ClusterScope scope, INode node, NodeConfigur
     }
 
     /// <summary>
-    /// Null once haproxy has its new manifest. It binds with SO_REUSEPORT, so a second haproxy can accept
-    /// connections from before the old one stops until the new one listens.
+    /// Done once haproxy has its new manifest. haproxy binds with SO_REUSEPORT, so a second haproxy, the relay,
+    /// can accept connections from before the old one stops until the new one listens.
     /// </summary>
-    public async Task<Progress?> RestartAsync(NodeChanges changes)
+    public async Task<Progress> RestartAsync(NodeChanges changes)
     {
-        if (desired.Haproxy is not { Relay: { } relay } pod)
-            return null;
+        var pod = desired.Haproxy;
+        if (pod?.Relay is null)
+            return Progress.Done;
+
+        var relay = pod.Relay;
         var isDue = changes.StaticPods.Contains(pod);
         if (changes.Found.TryGetValue(relay.Manifest.Path, out var found))
         {
@@ -65,42 +70,78 @@ internal sealed class HaproxyChange(ClusterScope scope, INode node, NodeConfigur
         }
 
         if (!isDue)
-            return null;
-        if (!changes.Found.ContainsKey(pod.Manifest.Path) || await CountListenersAsync() == 0)
-        {
-            await StaticPodChange.StartAsync(scope, node, [pod]);
-            return null;
-        }
+            return Progress.Done;
 
-        if (scope.Preview is null
-            && ServiceGap.Open(scope.Context, $"haproxy on '{node.Name}' is being replaced") is { } opening)
-            return opening;
-        await scope.UploadAsync(node, [relay.Manifest]);
-        return await HandOverAsync(pod, relay, isDue);
+        var isServing = changes.Found.ContainsKey(pod.Manifest.Path) && await CountListenersAsync() > 0;
+        if (isServing)
+            return await StartRelayAsync(pod, relay);
+
+        await StaticPodChange.StartAsync(scope, node, [pod]);
+        return Progress.Done;
     }
 
-    private async Task<Progress?> HandOverAsync(StaticPod pod, StaticPod relay, bool isDue)
+    private async Task<Progress> StartRelayAsync(StaticPod pod, StaticPod relay)
+    {
+        var hold = HoldCancel();
+        if (!hold.IsDone)
+            return hold;
+
+        await scope.UploadAsync(node, [relay.Manifest]);
+        return await HandOverAsync(pod, relay, isDue: true);
+    }
+
+    private async Task<Progress> HandOverAsync(StaticPod pod, StaticPod relay, bool isDue)
     {
         if (isDue)
         {
-            if (await WaitUntilBothListenAsync(relay) is { } relaying)
-                return relaying;
-            await StaticPodChange.StartAsync(scope, node, [pod]);
+            var replacement = await ReplaceBehindRelayAsync(pod, relay);
+            if (!replacement.IsDone)
+                return replacement;
         }
 
-        if (await WaitUntilBothListenAsync(pod) is { } starting)
-            return starting;
+        var start = await WaitUntilBothListenAsync(pod);
+        if (!start.IsDone)
+            return start;
+
         await scope.RemoveAsync(node, [relay.Manifest.Path]);
-        return null;
+        return Progress.Done;
+    }
+
+    private async Task<Progress> ReplaceBehindRelayAsync(StaticPod pod, StaticPod relay)
+    {
+        var start = await WaitUntilBothListenAsync(relay);
+        if (!start.IsDone)
+            return start;
+
+        // A relay that was slow to start has used up the first hold.
+        var hold = HoldCancel();
+        if (!hold.IsDone)
+            return hold;
+
+        await StaticPodChange.StartAsync(scope, node, [pod]);
+        if (scope.Preview is null)
+            new ServiceGap(scope.Context).NoteStop();
+
+        return Progress.Done;
+    }
+
+    private Progress HoldCancel()
+    {
+        if (scope.Preview is not null)
+            return Progress.Done;
+
+        return new ServiceGap(scope.Context).Open($"haproxy on '{node.Name}' is being replaced");
     }
 
     /// <summary>The kubelet starts a pod only after its predecessor with the same name has ended.</summary>
-    private async Task<Progress?> WaitUntilBothListenAsync(StaticPod newer)
+    private async Task<Progress> WaitUntilBothListenAsync(StaticPod newer)
     {
-        if (await StaticPodChange.WaitAsync(scope, node, [newer]) is { } starting)
-            return starting;
+        var start = await StaticPodChange.WaitAsync(scope, node, [newer]);
+        if (!start.IsDone)
+            return start;
         if (scope.Preview is not null || await CountListenersAsync() > 1)
-            return null;
+            return Progress.Done;
+
         return Progress.NotYet($"Static pod '{newer.Name}' on '{node.Name}' does not listen yet");
     }
 
@@ -124,7 +165,9 @@ internal sealed class HaproxyChange(ClusterScope scope, INode node, NodeConfigur
     {
         if (!answer.Succeeded || !string.IsNullOrWhiteSpace(answer.Output))
             return answer.Output.StartsWith("Success=1", StringComparison.Ordinal);
+
         var processes = await node.AskAsync(ShowProcesses, scope.CancellationToken);
+
         // The master process executes itself a second time, which may close this connection too.
         if (string.IsNullOrWhiteSpace(processes.Output))
             processes = await node.AskAsync(ShowProcesses, scope.CancellationToken);
@@ -135,6 +178,7 @@ internal sealed class HaproxyChange(ClusterScope scope, INode node, NodeConfigur
     {
         if (scope.IsAssumed(node.Name))
             return 0;
+
         var sockets = await node.MustRunAsync(scope.CancellationToken, "ss", "-Hltnp");
         return sockets.Split('\n').Count(line => ListeningPort.Find(line, [HaproxyPod.HttpPort]) is not null);
     }

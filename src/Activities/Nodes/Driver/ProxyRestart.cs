@@ -6,11 +6,10 @@ using Masterplan.Activities.Steps;
 namespace Masterplan.Activities.Driver;
 
 /// <summary>Follows a restart of kube-proxy, until its rules are complete.</summary>
+/// <remarks>A step that reverts its change restarts the kubelet and kube-proxy twice. Each restart gets the full time.</remarks>
 internal sealed class ProxyRestart(ClusterScope scope, INode node)
 {
-    private const string KubeletSince = "KubeletRestartedSince";
-
-    /// <summary>kube-proxy may need the API server that changes next. The gate reports one that stays away.</summary>
+    /// <summary>kube-proxy may need the API server that changes next. The gate reports a kube-proxy that stays away.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
     private static readonly TimeSpan PatienceOfCheck = TimeSpan.FromSeconds(30);
@@ -21,87 +20,131 @@ internal sealed class ProxyRestart(ClusterScope scope, INode node)
     /// <summary>A kubelet reports its pods about three seconds after its restart.</summary>
     private static readonly TimeSpan FirstReports = TimeSpan.FromSeconds(10);
 
-    private string RestartedProperty => $"ProxyRestarted {node.Name}";
+    private StepTimer SinceKubeletRestart => Timer("KubeletRestartedSince");
 
-    private bool IsUnchecked => Alone(() => scope.Context.GetProperty<bool>(RestartedProperty));
+    private StepTimer Away => Timer("ProxyAwaySince");
+
+    private StepTimer Listening => Timer("ProxyListensSince");
+
+    private StepTimer AwayForCheck => Timer("ProxyUncheckedSince");
+
+    private StepTimer Clearing => Timer("ProxyClearedSince");
+
+    private string UncheckedProperty => $"ProxyRestarted {node.Name}";
+
+    /// <summary>One step tries new settings on several workers side by side, so each access locks its context.</summary>
+    private bool IsUnchecked
+    {
+        get
+        {
+            lock (scope.Context)
+                return scope.Context.GetProperty<bool>(UncheckedProperty);
+        }
+
+        set
+        {
+            lock (scope.Context)
+                scope.Context.SetProperty(UncheckedProperty, value);
+        }
+    }
 
     private Progress Starting => Progress.NotYet($"kube-proxy on '{node.Name}' is starting");
 
-    public void Note(bool isUnchecked = true)
-    {
-        lock (scope.Context)
-            scope.Context.SetProperty(RestartedProperty, isUnchecked);
-    }
+    public void NoteKubeletRestart() => SinceKubeletRestart.Restart();
 
-    public void NoteKubeletRestart() => TimeSince(KubeletSince);
+    public void NoteRestart()
+    {
+        IsUnchecked = true;
+        Away.Reset();
+        Listening.Reset();
+        AwayForCheck.Reset();
+        Clearing.Reset();
+    }
 
     /// <summary>
     /// A kubelet that restarts can report ready pods as unready for a moment, and the old kube-proxy has to see them return.
     /// No event marks the end of that time, and the API may be away.
     /// </summary>
-    public Progress? WaitForKubelet()
+    public Progress WaitForKubelet()
     {
-        if (Alone(() => scope.Context.GetProperty<string>($"{KubeletSince} {node.Name}")) is null)
-            return null;
+        if (!SinceKubeletRestart.IsRunning)
+            return Progress.Done;
 
-        var left = FirstReports - TimeSince(KubeletSince);
-        return left > TimeSpan.Zero ? Progress.NotYet($"The kubelet on '{node.Name}' is starting") with { Delay = left } : null;
+        var left = FirstReports - SinceKubeletRestart.Measure();
+        if (left <= TimeSpan.Zero)
+            return Progress.Done;
+
+        return Progress.NotYet($"The kubelet on '{node.Name}' is starting", left);
     }
 
-    /// <summary>Null once the new kube-proxy listens.</summary>
-    public async Task<Progress?> WaitAsync()
+    public async Task<Progress> WaitUntilListeningAsync()
     {
-        if (!IsUnchecked || await ListensForAsync() is not null)
-            return null;
-        return TimeSince("ProxyAwaySince") < Patience ? Starting : null;
+        if (!IsUnchecked || await ListensAsync())
+            return Progress.Done;
+
+        return WaitAtMost(Patience, Away);
     }
 
-    /// <summary>Null once no Service has an empty chain.</summary>
-    public async Task<Progress?> CheckAsync(StaticPod proxy)
+    /// <summary>Done once no Service has an empty chain.</summary>
+    public async Task<Progress> CheckRulesAsync(StaticPod proxy)
     {
         if (!IsUnchecked)
-            return null;
+            return Progress.Done;
 
-        var uptime = await StaticPodChange.WaitAsync(scope, node, [proxy]) is null ? await ListensForAsync() : null;
-        if (uptime is null)
-            return TimeSince("ProxyUncheckedSince") < PatienceOfCheck ? Starting : null;
-        if (uptime < FirstSync)
-            return Starting with { Delay = FirstSync - uptime };
+        var start = await StaticPodChange.WaitAsync(scope, node, [proxy]);
+        if (!start.IsDone || !await ListensAsync())
+            return WaitAtMost(PatienceOfCheck, AwayForCheck);
 
-        var vitals = await NodeVitals.ReadAsync(node, scope.CancellationToken);
-        var lines = vitals.Faults.Where(fault => fault.Kind == EmptyChain.Kind).Select(fault => fault.Subject);
-        if (EmptyChain.Parse(lines) is [_, ..] chains && TimeSince("ProxyClearedSince") < PatienceOfCheck)
+        var untilSync = FirstSync - Listening.Measure();
+        if (untilSync > TimeSpan.Zero)
+            return Starting with { Delay = untilSync };
+
+        var chains = await FindEmptyChainsAsync();
+        if (chains.Count > 0 && Clearing.Measure() < PatienceOfCheck)
         {
             await ClearAsync(chains);
             return Starting with { Delay = 5 * FirstSync };
         }
 
-        Note(isUnchecked: false);
-        return null;
+        IsUnchecked = false;
+        return Progress.Done;
     }
 
-    private Task ClearAsync(List<EmptyChain> chains)
+    private Progress WaitAtMost(TimeSpan patience, StepTimer timer) => timer.Measure() < patience ? Starting : Progress.Done;
+
+    private async Task<bool> ListensAsync()
+    {
+        var listens = await RestartQueue.RunsKubeProxyAsync(node, scope.CancellationToken);
+        if (listens)
+            Listening.Measure();
+
+        return listens;
+    }
+
+    private async Task<List<EmptyChain>> FindEmptyChainsAsync()
+    {
+        var vitals = await NodeVitals.ReadAsync(node, scope.CancellationToken);
+        var faults = vitals.Faults.Where(fault => fault.Kind == EmptyChain.Kind);
+        return EmptyChain.Parse(faults.Select(fault => fault.Subject));
+    }
+
+    private async Task ClearAsync(List<EmptyChain> chains)
     {
         var services = string.Join(", ", chains.Select(chain => chain.Service).Distinct());
         lock (scope.Context)
             scope.Warn($"The new kube-proxy on '{node.Name}' had no rule for an endpoint of {services}, and is restarted.");
-        return scope.ChangeAsync([Change.Of(Verbs.Restart, Subjects.StaticPod, StaticPods.KubeProxy, node.Name)], async () =>
+
+        var restart = Change.Of(Verbs.Restart, Subjects.StaticPod, StaticPods.KubeProxy, node.Name);
+        await scope.ChangeAsync([restart], async () =>
         {
             foreach (var command in EmptyChain.RemedyFor(chains))
                 await node.MustRunAsync(scope.CancellationToken, command.Split(' '));
         });
+
+        // The timer of the clearing continues, so that a chain that always returns does not hold the step.
+        Listening.Reset();
+        AwayForCheck.Reset();
     }
 
-    /// <summary>Null while it does not listen.</summary>
-    private async Task<TimeSpan?> ListensForAsync() =>
-        await RestartQueue.RunsKubeProxyAsync(node, scope.CancellationToken) ? TimeSince("ProxyListensSince") : null;
-
-    private TimeSpan TimeSince(string property) => Alone(() => DurableActivity.TimeSinceFirst(scope.Context, $"{property} {node.Name}"));
-
-    /// <summary>One step tries new settings on several workers side by side.</summary>
-    private T Alone<T>(Func<T> useContext)
-    {
-        lock (scope.Context)
-            return useContext();
-    }
+    private StepTimer Timer(string name) => new(scope.Context, $"{name} {node.Name}");
 }

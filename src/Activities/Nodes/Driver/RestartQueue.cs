@@ -1,9 +1,11 @@
+using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Activities.Nodes;
+namespace Masterplan.Activities.Driver;
 
 /// <summary>
 /// The programs that carry traffic restart on few nodes at a time, however many steps run side by side.
@@ -20,8 +22,8 @@ internal sealed class RestartQueue(ClusterScope scope)
 
     private static readonly TimeSpan PatienceOfRecovery = TimeSpan.FromSeconds(30);
 
-    private readonly ClaimBook _claims = scope.Service<ClaimBook>();
-    private readonly ClaimKey _key = new(scope.Cluster, ClaimKinds.Restarts);
+    private readonly ReservationBook _reservations = scope.Service<ReservationBook>();
+    private readonly ReservationKey _key = new(scope.Cluster, ReservationKinds.Restarts);
 
     private DateTimeOffset Now => scope.Clock.GetUtcNow();
 
@@ -56,6 +58,8 @@ internal sealed class RestartQueue(ClusterScope scope)
             return null;
         if (PlaceOf(node) is null && await FindStoppedAsync(node) is not null)
             return null;
+        if (PlaceOf(node) is null)
+            await RequireEtcdAsync();
         return WaitAmong(Take(node.Name), node.Name);
     }
 
@@ -73,8 +77,21 @@ internal sealed class RestartQueue(ClusterScope scope)
             return waiting;
         }
 
-        _claims.Change<List<Place>>(_key, stored => OfRun(stored).FindAll(other => other.Node != node.Name));
+        // The expired place of a node that has not returned holds up nobody, but warns the next one.
+        List<Place> left = waiting is null ? [] : [place with { ExpiresAt = Now }];
+        _reservations.Change<List<Place>>(_key, stored => [.. OfRun(stored).Where(other => other.Node != node.Name), .. left]);
         return null;
+    }
+
+    /// <summary>flanneld does not start without infra-etcd, so each further restart would fail as the last one has.</summary>
+    private async Task RequireEtcdAsync()
+    {
+        if (!scope.Plan.Spec.Network.IsFlannel() || Read().Find(place => place.ExpiresAt <= Now) is not { } failed)
+            return;
+
+        var health = await EtcdObserver.ObserveAsync(scope, EtcdCluster.Infra);
+        if (!health.HasQuorum)
+            throw new NotYetException($"flanneld on '{failed.Node}' has not started without infra-etcd: {health.Summary}");
     }
 
     private async Task<bool> IsOverdueAsync(Place place, bool isUrgent) =>
@@ -86,7 +103,11 @@ internal sealed class RestartQueue(ClusterScope scope)
         // The first look protects crictl from a stopped containerd, and may still see an old process.
         var stopped = await FindStoppedAsync(node);
         if (stopped is null && pods.Count > 0)
-            return await StaticPodChange.WaitAsync(scope, node, pods) ?? await WaitForProgramsAsync(node, []);
+        {
+            var start = await StaticPodChange.WaitAsync(scope, node, pods);
+            return start.IsDone ? await WaitForProgramsAsync(node, []) : start;
+        }
+
         return stopped is null ? null : Progress.NotYet($"{stopped} on '{node.Name}' is starting");
     }
 
@@ -102,7 +123,7 @@ internal sealed class RestartQueue(ClusterScope scope)
     }
 
     /// <summary>Takes a free place, or extends that of the node. Returns all places.</summary>
-    private List<Place> Take(string node) => _claims.Change<List<Place>>(_key, stored =>
+    private List<Place> Take(string node) => _reservations.Change<List<Place>>(_key, stored =>
     {
         var places = OfRun(stored);
         if (WaitAmong(places, node) is not null)
@@ -123,7 +144,7 @@ internal sealed class RestartQueue(ClusterScope scope)
 
     private Place? PlaceOf(INode node) => Read().Find(place => place.Node == node.Name);
 
-    private List<Place> Read() => OfRun(_claims.Find<List<Place>>(_key));
+    private List<Place> Read() => OfRun(_reservations.Find<List<Place>>(_key));
 
     /// <summary>The runs that restart nodes exclude each other, so other places are left from a cancel.</summary>
     private List<Place> OfRun(List<Place>? stored) => stored?.FindAll(place => place.Run == scope.Run) ?? [];

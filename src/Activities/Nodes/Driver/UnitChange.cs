@@ -11,6 +11,8 @@ namespace Masterplan.Activities.Driver;
 /// <summary>Changes the files and units of a node.</summary>
 internal sealed class UnitChange(ClusterScope scope, INode node, NodeConfiguration desired)
 {
+    private List<string> UnitNames => [.. desired.Units.Select(unit => unit.Name)];
+
     public static Task<NodeArtifact> KubeletAsync(ClusterScope scope, KubernetesVersion version) =>
         NodeBinaries.ArtifactAsync(scope, NodeArtifacts.KubeletUrl(version), KubeletPath(version));
 
@@ -23,28 +25,20 @@ internal sealed class UnitChange(ClusterScope scope, INode node, NodeConfigurati
         if (changes.HasInventory)
             await SettingsInventory.BeginAsync(scope, node, desired);
 
-        var units = changes.Units.Select(unit => unit.File).ToList();
-        if (units.Count > 0)
-            await node.UploadAsync(
-                [.. changes.Units.Select(unit => unit.RestartDue)], scope.CancellationToken);
-        await scope.UploadAsync(node, [.. changes.Files, .. units]);
-        if (units.Count > 0)
-            await node.MustRunAsync(scope.CancellationToken, "systemctl", "daemon-reload");
+        // A mark on the node says that a restart is due, so that an interrupted attempt does not lose it.
+        var marks = changes.Units.Select(unit => unit.RestartDue).ToList();
+        var changesUnits = marks.Count > 0;
+        if (changesUnits)
+            await node.UploadAsync(marks, scope.CancellationToken);
 
-        var names = desired.Units.Select(unit => unit.Name).ToList();
-        var disabled = await node.DisabledAsync(names, scope.CancellationToken);
-        if (disabled.Count > 0)
-            await node.MustRunAsync(
-                scope.CancellationToken, ["systemctl", "enable", "--no-reload", .. disabled]);
+        await UploadAsync(changes);
+        if (changesUnits)
+            await ReloadSystemdAsync();
 
-        var stopped = units.Count < names.Count
-            ? await node.StoppedAsync(names, scope.CancellationToken)
-            : [];
-        var toRestart = changes.Units.Select(unit => unit.Name).Union(stopped).OrderBy(names.IndexOf);
-        await scope.RestartAsync(node, [.. toRestart]);
-        if (units.Count > 0)
-            await node.DeleteAsync(
-                [.. changes.Units.Select(unit => unit.RestartDue.Path)], scope.CancellationToken);
+        await EnableUnitsAsync();
+        await RestartChangedAndStoppedAsync(changes);
+        if (changesUnits)
+            await node.DeleteAsync([.. marks.Select(mark => mark.Path)], scope.CancellationToken);
 
         var stray = await node.StrayPathsAsync(desired, scope.CancellationToken);
         await scope.RemoveAsync(node, stray);
@@ -53,7 +47,7 @@ internal sealed class UnitChange(ClusterScope scope, INode node, NodeConfigurati
     /// <summary>For a plan that assumes the node's state, and cannot ask for its units.</summary>
     public async Task ListAsync(NodeChanges changes)
     {
-        await scope.UploadAsync(node, [.. changes.Files, .. changes.Units.Select(unit => unit.File)]);
+        await UploadAsync(changes);
         await scope.RestartAsync(node, [.. changes.Units.Select(unit => unit.Name)]);
     }
 
@@ -71,13 +65,35 @@ internal sealed class UnitChange(ClusterScope scope, INode node, NodeConfigurati
         var found = await node.InspectAsync([.. desired.AllFiles.Select(file => file.Path)], scope.CancellationToken);
         var changes = NodeChanges.Compare(desired with { Units = [kubelet] }, found);
         changes = await new HaproxyChange(scope, node, desired).ReloadAsync(changes);
-        await scope.UploadAsync(node, [.. changes.Files, .. changes.Units.Select(unit => unit.File)]);
-        await node.MustRunAsync(scope.CancellationToken, "systemctl", "daemon-reload");
+        await UploadAsync(changes);
+        await ReloadSystemdAsync();
 
         var restart = new NodeCommand("systemctl", "restart", NodeUnits.Kubelet) { Limit = NodeLimits.Restart };
         await scope.ChangeAsync(
             [Change.Of(Verbs.Restart, Subjects.Unit, NodeUnits.Kubelet, node.Name)],
             () => node.MustRunAsync(restart, scope.CancellationToken));
         await scope.RememberAsync(node.Name, row => row.Version = version.ToString());
+    }
+
+    private Task UploadAsync(NodeChanges changes) =>
+        scope.UploadAsync(node, [.. changes.Files, .. changes.Units.Select(unit => unit.File)]);
+
+    private async Task ReloadSystemdAsync() => await node.MustRunAsync(scope.CancellationToken, "systemctl", "daemon-reload");
+
+    private async Task EnableUnitsAsync()
+    {
+        var disabled = await node.DisabledAsync(UnitNames, scope.CancellationToken);
+        if (disabled.Count > 0)
+            await node.MustRunAsync(scope.CancellationToken, ["systemctl", "enable", "--no-reload", .. disabled]);
+    }
+
+    private async Task RestartChangedAndStoppedAsync(NodeChanges changes)
+    {
+        var all = UnitNames;
+        var due = changes.Units.Select(unit => unit.Name).ToHashSet();
+        if (due.Count < all.Count)
+            due.UnionWith(await node.StoppedAsync(all, scope.CancellationToken));
+
+        await scope.RestartAsync(node, [.. due.OrderBy(all.IndexOf)]);
     }
 }

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Pki;
+using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Nodes.Files;
@@ -45,7 +46,7 @@ public sealed record EtcdCluster(string Id, int ClientPort, int PeerPort, int Me
         CertificateAuthorityName.InfraEtcd);
 
     /// <summary>For the API servers.</summary>
-    public static EtcdCluster Kubernetes { get; } = new("kubernetes", 12379, 12380, 12381, NodePaths.EtcdPki, "/var/lib/etcd",
+    public static EtcdCluster Kubernetes { get; } = new("kubernetes", 12379, 12380, 12381, NodePaths.EtcdPki, Subjects.EtcdDataFolder,
         CertificateAuthorityName.KubernetesEtcd);
 
     public static IReadOnlyList<EtcdCluster> All { get; } = [Infra, Kubernetes];

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 
@@ -5,7 +6,7 @@ namespace Masterplan.Activities.Nodes.Files;
 
 internal static class NodeUnits
 {
-    public const string InfraEtcd = "infra-etcd.service";
+    public const string InfraEtcd = Subjects.InfraEtcdUnit;
     public const string Flanneld = "flanneld.service";
     public const string Containerd = "containerd.service";
     public const string Kubelet = "kubelet.service";

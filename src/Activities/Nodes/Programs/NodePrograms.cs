@@ -65,7 +65,7 @@ internal static class NodePrograms
         new("sys-apps/systemd", "260.1", "`vanilla audit cryptsetup curl elfutils idn importd lzma policykit remote selinux tpm -gcrypt`");
     private static readonly FlatcarPackage CriTools = new("app-containers/cri-tools", "1.33.0");
     private static readonly FlatcarPackage Containerd =
-        new("app-containers/containerd", "2.2.5", "`btrfs device-mapper`; in the extension `containerd-flatcar`");
+        new("app-containers/containerd", "2.3.5", "`btrfs device-mapper`; in the extension `containerd-flatcar`");
     private static readonly FlatcarPackage Init = new("coreos-base/coreos-init", "0.0.1-r206");
     private static readonly FlatcarPackage UpdateEngine = new("coreos-base/update_engine", "0.4.10-r27");
 

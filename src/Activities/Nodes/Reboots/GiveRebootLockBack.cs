@@ -9,7 +9,7 @@ namespace Masterplan.Activities.Etcd;
 [Activity("Masterplan", "etcd",
     "Releases locksmith's reboot semaphore for a node, and records how long the node took.",
     DisplayName = "Release reboot lock")]
-public sealed class GiveRebootLockBack : NodeActivity, IUnplanned, IOnlyChanges
+public sealed class GiveRebootLockBack : NodeActivity, IPreviewed, IOnlyChanges
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
@@ -34,9 +34,12 @@ public sealed class GiveRebootLockBack : NodeActivity, IUnplanned, IOnlyChanges
             row.RebootMinutes = minutes;
         }, scope.CancellationToken);
 
-        BodyClaims.Of(scope)?.Forget(BodyClaims.RebootLock);
+        BodyReservations.Of(scope)?.Forget(BodyReservations.RebootLock);
         await AwaitedReboot.EndAsync(scope, name);
         scope.Context.JournalData["Minutes"] = Math.Round(took.TotalMinutes, 1);
         return Progress.Done;
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) =>
+        scope.DescribeIfDrawnAsync($"Node '{NodeOf(scope)}' releases the reboot lock.");
 }

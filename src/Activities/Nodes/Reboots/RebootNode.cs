@@ -63,7 +63,12 @@ public sealed class RebootNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrup
 
         if (!await HasReportedAsync(scope, name, boot))
             return Progress.NotYet($"Node '{name}' has booted; its kubelet has not reported since");
-        if (scope.Plan.Spec.AddOns.Ingress == IngressRules.Traefik && Spent(scope.Context) < IngressPatience
+
+        // A wait at the interlock before the reboot must use up neither the time for Traefik nor the deadline.
+        var sinceReport = new StepTimer(scope.Context, "IngressAwaitedSince");
+        if (!sinceReport.IsRunning)
+            RenewDeadline(scope.Context);
+        if (scope.Plan.Spec.AddOns.Ingress == IngressRules.Traefik && sinceReport.Measure() < IngressPatience
             && await TraefikAddOn.StartingAsync(scope, await scope.AnyApiServerAsync(), name) is { } starting)
             return Progress.NotYet(starting);
 

@@ -10,11 +10,14 @@ namespace Masterplan.Activities.Etcd;
 [Activity("Masterplan", "etcd",
     "Takes locksmith's reboot semaphore in infra-etcd for a node; waits while another machine holds it.",
     DisplayName = "Take reboot lock")]
-public sealed class TakeRebootLock : NodeActivity, IUnplanned, IDisruptsNode, ISafeguard
+public sealed class TakeRebootLock : NodeActivity, IPreviewed, IDisruptsNode, ISafeguard
 {
     private const string TakesProperty = "TakesRebootLock";
 
     protected override Task<Progress> AttemptAsync(ClusterScope scope, string name) => TryAsync(scope, name);
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) =>
+        scope.DescribeIfDrawnAsync($"Node '{NodeOf(scope)}' takes the reboot lock, so no other node reboots.");
 
     /// <summary>Takes the lock for a turn whose branch has missed this step. Null once the run may reboot.</summary>
     internal static async Task<Progress?> MakeUpAsync(ClusterScope scope, string name)
@@ -24,7 +27,7 @@ public sealed class TakeRebootLock : NodeActivity, IUnplanned, IDisruptsNode, IS
         if (!isOwed)
             return null;
 
-        // The claim precedes the lock, so it must not pass for the lock at the next attempt.
+        // The reservation precedes the lock, so it must not pass for the lock at the next attempt.
         if (!scope.Context.GetProperty<bool>(TakesProperty))
         {
             if ((await scope.NodeAsync(name)).RebootRun == scope.Run)
@@ -51,14 +54,14 @@ public sealed class TakeRebootLock : NodeActivity, IUnplanned, IDisruptsNode, IS
         if (await TakeAsync(scope, name, machineId) is not { } holders)
             return Progress.Done;
 
-        await ReleaseUnclaimedAsync(scope, holders);
+        await ReleaseUnreservedAsync(scope, holders);
         return Progress.UntilCommand(await RefusalAsync(scope, holders));
     }
 
     /// <summary>Null if the machine holds the lock now; otherwise its holders.</summary>
     private static async Task<IReadOnlyList<string>?> TakeAsync(ClusterScope scope, string name, string machineId)
     {
-        await ClaimAsync(scope, name, machineId);
+        await ReserveAsync(scope, name, machineId);
         try
         {
             var taking = Change.Of(Verbs.Take, Subjects.RebootLock, EtcdCluster.Infra.Id, name);
@@ -69,14 +72,14 @@ public sealed class TakeRebootLock : NodeActivity, IUnplanned, IDisruptsNode, IS
         }
         finally
         {
-            BodyClaims.Of(scope)?.Note(BodyClaims.RebootLock);
+            BodyReservations.Of(scope)?.Note(BodyReservations.RebootLock);
 
-            // A cancel may have removed the claim just before etcd granted the lock.
-            await ClaimAsync(scope, name, machineId);
+            // A cancel may have removed the reservation just before etcd granted the lock.
+            await ReserveAsync(scope, name, machineId);
         }
     }
 
-    private static Task ClaimAsync(ClusterScope scope, string name, string machineId) =>
+    private static Task ReserveAsync(ClusterScope scope, string name, string machineId) =>
         scope.Registry.RememberAsync(scope.Cluster, name, row =>
         {
             row.MachineId = machineId;
@@ -85,12 +88,12 @@ public sealed class TakeRebootLock : NodeActivity, IUnplanned, IDisruptsNode, IS
         }, CancellationToken.None);
 
     /// <summary>A run that ended while etcd was away has left its lock.</summary>
-    private static async Task ReleaseUnclaimedAsync(ClusterScope scope, IReadOnlyList<string> holders)
+    private static async Task ReleaseUnreservedAsync(ClusterScope scope, IReadOnlyList<string> holders)
     {
         var rows = await scope.NodesAsync();
         var isOurs = rows.Any(row => row.RebootRun is not null && holders.Contains(row.MachineId));
-        if (isOurs && scope.FindService<IUnclaimedChanges>() is { } unclaimed)
-            await unclaimed.UndoAsync(scope);
+        if (isOurs && scope.FindService<IUnreservedChanges>() is { } unreserved)
+            await unreserved.UndoAsync(scope);
     }
 
     /// <summary>Closes the connection again: the lock is taken on a master, which may be this node.</summary>

@@ -13,6 +13,7 @@ namespace Masterplan.Activities.Lifecycle;
 [Activity("Masterplan", "Nodes",
     "Brings a node's files, units and static pods in line with the plan, and restarts only what changed.",
     DisplayName = "Configure node")]
+[Needs(Need.Machine, Need.AllMasters, Need.EtcdMember, Need.Addresses, Need.Certificates, Need.Labels)]
 public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
 {
     private const string IsQueued = nameof(IsQueued);
@@ -127,8 +128,9 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
 
         scope.Context.SetProperty(IsQueued, false);
         await RememberAsync(scope, node.Name);
-        if (await driver.ConfigureAsync(NodeGoal.Worker, changes) is { } replacing)
-            return replacing;
+        var configuration = await driver.ConfigureAsync(NodeGoal.Worker, changes);
+        if (!configuration.IsDone)
+            return configuration;
         if (restarts)
             return Progress.NotYet($"Node '{node.Name}' restarts its programs");
         return await queue.LeaveAsync(node, desired.StaticPods) ?? Progress.Done;
@@ -175,14 +177,16 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
         }
 
         var driver = new NodeDriver(scope, node, desired);
-        if (await driver.ObstacleAsync() is { } needed)
+        var permission = await driver.AskInterlockAsync();
+        if (!permission.IsDone)
         {
             await change.EndTurnAsync();
-            return needed;
+            return permission;
         }
 
-        if (await driver.ConfigureAsync(NodeGoal.Master, changes) is { } changing)
-            return changing;
+        var configuration = await driver.ConfigureAsync(NodeGoal.Master, changes);
+        if (!configuration.IsDone)
+            return configuration;
 
         await RememberAsync(scope, node.Name);
         await change.EndTurnAsync();

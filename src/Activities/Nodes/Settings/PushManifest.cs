@@ -1,6 +1,7 @@
 using Masterplan.Activities.AddOns;
 using Masterplan.Activities.Driver;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
@@ -12,6 +13,7 @@ namespace Masterplan.Activities.Kubernetes;
     "Applies an add-on's objects to the API server, or changes static pods on a node. "
     + "A new pod starts only when the old one and its ports are gone.",
     DisplayName = "Push manifest")]
+[Needs(Need.ControlPlane, Need.ConfiguredNode)]
 public sealed class PushManifest : ClusterActivity, IPreviewed, IOnlyChanges
 {
     [Required]
@@ -23,7 +25,7 @@ public sealed class PushManifest : ClusterActivity, IPreviewed, IOnlyChanges
 
     [Input(
         DisplayName = "Node",
-        Description = "The node of a static pod; empty pushes an add-on to the API server.")]
+        Description = "The node of a static pod. Leave it empty for an add-on, and inside 'For each node'.")]
     public Input<string> Node { get; set; } = new("");
 
     [Input(
@@ -34,26 +36,56 @@ public sealed class PushManifest : ClusterActivity, IPreviewed, IOnlyChanges
     protected override Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var manifest = scope.Context.Get(Manifest) ?? "";
-        var node = scope.OptionalNode(Node);
-        if (node.Length > 0)
-            return ToNodeAsync(scope, manifest, node);
-        return AddOnInstaller.AdvanceAsync(scope, AddOn.Named(manifest));
+        var node = NodeIn(scope);
+        if (node.Length == 0)
+            return AddOnInstaller.AdvanceAsync(scope, AddOn.Named(manifest));
+
+        return ReplaceStaticPodsAsync(scope, node, manifest.Split(',', StringSplitOptions.TrimEntries));
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
-    private async Task<Progress> ToNodeAsync(ClusterScope scope, string manifest, string name)
+    internal override string NodeIn(ClusterScope scope)
     {
-        var version = scope.Context.Get(TargetVersion) is { Length: > 0 } text
-            ? KubernetesVersion.Parse(text)
-            : (KubernetesVersion?)null;
+        var isAddOn = AddOn.All.Any(addOn => addOn.Name == scope.Context.Get(Manifest));
+        return isAddOn ? scope.OptionalNode(Node) : scope.NamedOrCurrentNode(Node);
+    }
+
+    /// <summary>If a port is busy, <see cref="StaticPodChange"/> throws a transient fault, and the step is retried.</summary>
+    private async Task<Progress> ReplaceStaticPodsAsync(ClusterScope scope, string name, string[] podNames)
+    {
+        var version = VersionOf(scope);
+        if (version is not null)
+            await BeginVersionAsync(scope, name, podNames, version.Value);
+
         var desired = await scope.ConfigurationAsync(name, version);
-        var pods = manifest.Split(',', StringSplitOptions.TrimEntries)
-            .Select(wanted => desired.StaticPods.FirstOrDefault(pod => pod.Name == wanted)
-                ?? throw new ConfigurationException(
-                    "The manifest", "manifest", $"Node '{name}' runs no static pod '{wanted}'."))
-            .ToList();
+        var pods = podNames.Select(pod => PodNamed(pod, desired, name)).ToList();
+
         await using var node = await scope.OpenAsync(name);
-        return await new NodeDriver(scope, node, desired).ReplaceAsync(pods) ?? Progress.Done;
+        return await new NodeDriver(scope, node, desired).ReplaceAsync(pods);
+    }
+
+    private static async Task BeginVersionAsync(ClusterScope scope, string name, string[] podNames, KubernetesVersion version)
+    {
+        var running = await scope.ConfigurationAsync(name);
+        var programs = podNames.Select(pod => PodNamed(pod, running, name).Name).ToList();
+        await scope.Interlock.CheckSkewAsync(scope, name, programs, version);
+
+        var ofControlPlane = programs.Intersect(StaticPods.ControlPlane).ToList();
+        if (ofControlPlane.Count > 0)
+            await UpgradeJournal.NoteProgramsAsync(scope, name, ofControlPlane, version);
+    }
+
+    private static StaticPod PodNamed(string name, NodeConfiguration desired, string node) =>
+        desired.StaticPods.FirstOrDefault(pod => pod.Name == name)
+        ?? throw new ConfigurationException("The manifest", "manifest", $"Node '{node}' runs no static pod '{name}'.");
+
+    /// <summary>Null if the node keeps its version.</summary>
+    private KubernetesVersion? VersionOf(ClusterScope scope)
+    {
+        if (string.IsNullOrEmpty(scope.Context.Get(TargetVersion)))
+            return null;
+
+        return VersionInput.Read(scope, TargetVersion);
     }
 }

@@ -29,6 +29,12 @@ public sealed record Approval
     /// <summary>What the rest of the run would destroy or interrupt, by a dry run at the time of the question.</summary>
     public IReadOnlyList<string> Consequences { get; init; } = [];
 
+    /// <summary>The IDs of the losses that the plan and the consequences show. Null if 0.6.0 or an earlier release has asked.</summary>
+    public IReadOnlyList<string>? LossIds { get; init; }
+
+    /// <summary>For a step that asks before a loss: the operation, run or execution of the step for which the answer holds.</summary>
+    public string? Asker { get; init; }
+
     /// <summary>A sentence that says what a rejection will do. Empty if an earlier release has asked.</summary>
     public string OnRejection { get; init; } = "";
 
@@ -79,6 +85,16 @@ public sealed class ApprovalBook(IDbContextFactory<ClusterDatabase> databases, C
         return await StateOfAsync(approval.Cluster, cancellationToken) == approval.ClusterState
             ? null
             : "The cluster's version or spec has changed since the question was asked.";
+    }
+
+    /// <summary>Stores the expiry of each open approval that is void now.</summary>
+    internal async Task ExpireOutdatedAsync(string cluster, CancellationToken cancellationToken)
+    {
+        foreach (var approval in await ListAsync(cluster, cancellationToken))
+        {
+            if (approval.Decision is null && await WhyVoidAsync(approval, cancellationToken) is { } why)
+                await VoidAsync(approval, why, cancellationToken);
+        }
     }
 
     /// <summary>The first decision holds. Returns the approval as it is stored afterwards.</summary>

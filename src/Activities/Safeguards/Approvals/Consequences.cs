@@ -1,8 +1,8 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Drains;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Plans;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 
@@ -30,7 +30,7 @@ internal sealed class Consequences
         DrainPreview.Of(scope).Forget();
     }
 
-    public static async Task<IReadOnlyList<string>> OfRunAsync(
+    public static async Task<IReadOnlyList<Loss>> OfRunAsync(
         ActivityExecutionContext context, string cluster, CancellationToken cancellationToken)
     {
         if (context.GetService<IWorkflowWalk>() is not { } walk)
@@ -49,11 +49,12 @@ internal sealed class Consequences
             var result = new PreviewResult(preview) { KnownLosses = own._deletedBefore };
             var found = await result.ReadAsync(cancellationToken);
             var troubled = found.Workloads.Where(workload => workload.Outcome != WorkloadForecast.Moves);
-            return [.. found.Losses, .. found.Obstacles, .. troubled.Select(workload => $"{workload}")];
+            var remarks = found.Obstacles.Concat(troubled.Select(workload => $"{workload}"));
+            return [.. found.LossItems, .. remarks.Select(Loss.Remark)];
         }
         catch (Exception exception) when (Transience.IsTransient(exception))
         {
-            return [$"The consequences are not known: {exception.Message}"];
+            return [Loss.Unknown($"The consequences are not known: {exception.Message}")];
         }
     }
 }

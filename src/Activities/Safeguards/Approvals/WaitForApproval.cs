@@ -1,3 +1,4 @@
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
@@ -119,6 +120,13 @@ public sealed class WaitForApproval : NamedClusterActivity, ISucceedsInPreview, 
     private async Task<Approval> AskAsync(ActivityExecutionContext context, string id, CancellationToken cancellationToken)
     {
         var (book, now) = (context.GetRequiredService<ApprovalBook>(), context.GetRequiredService<TimeProvider>().GetUtcNow());
+        var consequences = await Consequences.OfRunAsync(context, ClusterOf(context), cancellationToken);
+        foreach (var loss in consequences)
+        {
+            if (EtcdLosses.BackupOf(loss) is var (cluster, backup))
+                BackupUses.Reserve(context.GetRequiredService<IServiceProvider>(), cluster, new(ClusterScope.RunOf(context), backup));
+        }
+
         var approval = new Approval
         {
             Id = id,
@@ -127,7 +135,8 @@ public sealed class WaitForApproval : NamedClusterActivity, ISucceedsInPreview, 
             Instance = context.WorkflowExecutionContext.Id,
             Subject = context.GetText(Subject),
             Plan = context.GetText(Plan),
-            Consequences = await Consequences.OfRunAsync(context, ClusterOf(context), cancellationToken),
+            Consequences = [.. consequences.Select(loss => loss.Text)],
+            LossIds = [.. consequences.Select(loss => loss.Id).Distinct()],
             OnRejection = DescribeRejection(context.GetVerdictHandling()),
             ClusterState = await book.StateOfAsync(ClusterOf(context), cancellationToken),
             AskedAt = now,

@@ -12,7 +12,7 @@ using Masterplan.Activities.Workloads;
 namespace Masterplan.Activities.Lifecycle;
 
 /// <summary>
-/// Undoes the temporary changes that no run claims. A cancel leaves them if the cluster does not answer,
+/// Undoes the temporary changes that no run reserves. A cancel leaves them if the cluster does not answer,
 /// and a restore brings back those of its backup, so later runs check for them too.
 /// </summary>
 public sealed class RunCleanup(
@@ -47,7 +47,7 @@ public sealed class RunCleanup(
 
     /// <summary>The changes are recorded for the scope's run.</summary>
     internal async Task SweepAsync(
-        ClusterScope scope, KubernetesApi api, Func<string, Task<bool>> isClaimedBy)
+        ClusterScope scope, KubernetesApi api, Func<string, Task<bool>> isReservedBy)
     {
         var (records, token) = (scope.Service<DrainRecords>(), scope.CancellationToken);
         var spares = await records.SparesAsync(scope.Cluster, token);
@@ -59,7 +59,7 @@ public sealed class RunCleanup(
                 await PendingDrain.RemoveAsync(scope, api, node);
 
             // The volumes of a node that is not Ready may depend on the taint beside its cordon.
-            if (run is not null && node.IsReady() && !await isClaimedBy(run) && !await KeepsCordonAsync(scope.Cluster, node, token))
+            if (run is not null && node.IsReady() && !await isReservedBy(run) && !await KeepsCordonAsync(scope.Cluster, node, token))
             {
                 var change = Cordon.Removing(node.Name());
                 await scope.ChangeAsync([change], () => Cordon.RemoveAsync(api, node, token));
@@ -68,21 +68,28 @@ public sealed class RunCleanup(
 
         foreach (var extra in await records.ReplicasAsync(scope.Cluster, token))
         {
-            if (!await isClaimedBy(extra.Run))
+            if (!await isReservedBy(extra.Run))
                 await ExtraReplicas.RestoreAsync(scope, api, extra);
         }
 
         foreach (var node in await scope.NodesAsync())
         {
-            if (node is { RebootRun: { } run, MachineId: not null } && !await isClaimedBy(run))
+            if (node is { RebootRun: { } run, MachineId: not null } && !await isReservedBy(run))
                 await ReleaseRebootLockAsync(scope.Cluster, run, token);
         }
     }
 
-    /// <summary>Lists the cordons that the sweep removes at the end of the previewed run.</summary>
+    /// <summary>Lists the cordons and extra replicas that the sweep removes at the end of the previewed run.</summary>
     internal static async Task PreviewAsync(
-        Preview preview, IEnumerable<V1Node> nodes, Func<string, Task<bool>> isClaimedBy)
+        Preview preview, IEnumerable<V1Node> nodes, IEnumerable<ExtraReplica> extras, Func<string, Task<bool>> isReservedBy)
     {
+        foreach (var extra in extras)
+        {
+            var change = ExtraReplicas.Removing(extra.Workload);
+            if (!preview.Changes.Any(listed => listed.Data == change.Data) && !await isReservedBy(extra.Run))
+                preview.Changes.Enqueue(change);
+        }
+
         foreach (var node in nodes)
         {
             var name = node.Name();
@@ -93,7 +100,7 @@ public sealed class RunCleanup(
 
             // The run starts a closed machine, and waits for its node.
             var endsReady = node.IsReady() || preview.Closed.ContainsKey(name);
-            if (endsReady && !await isClaimedBy(run))
+            if (endsReady && !await isReservedBy(run))
                 preview.Changes.Enqueue(Cordon.Removing(name));
         }
     }
@@ -181,10 +188,10 @@ public sealed class RunCleanup(
     /// <summary>Leaves the cordon to the commands that may still run on the node.</summary>
     private async Task<bool> KeepsCordonAsync(string cluster, V1Node node, CancellationToken cancellationToken)
     {
-        var all = await UnseenCommand.ListAsync(disruptionLock.Claims, cluster, cancellationToken);
+        var all = await UnseenCommand.ListAsync(disruptionLock.Reservations, cluster, cancellationToken);
         var commands = all.Where(command => command.Node == node.Name()).ToList();
         foreach (var command in commands)
-            (command with { IsCancelled = true, OwesUncordon = true }).Save(disruptionLock.Claims, cluster);
+            (command with { IsCancelled = true, OwesUncordon = true }).Save(disruptionLock.Reservations, cluster);
         return commands.Count > 0;
     }
 

@@ -9,7 +9,7 @@ public sealed class ReleaseDisruptionLock : ClusterActivity, IUnplanned
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         await scope.DisruptionLock.ReleaseAsync(scope.Cluster, scope.Run, scope.CancellationToken);
-        BodyClaims.Of(scope)?.Forget(BodyClaims.Lock);
+        BodyReservations.Of(scope)?.Forget(BodyReservations.Lock);
         SafePoint.Reach(scope.Context);
         return Progress.Done;
     }

@@ -1,5 +1,5 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;

@@ -1,11 +1,11 @@
 using System.ComponentModel;
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Drains;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Frames;
 using Masterplan.Activities.Hooks;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
@@ -35,8 +35,9 @@ public sealed class BeginNodeTurn : ClusterActivity, IPreviewed, ISafeguard
         await DescribeTurnAsync(scope);
         await NoteHooksAsync(scope);
         var node = scope.NodeNamed(typed);
-        if (await QuorumObstacleAsync(scope, node, NodeTurn.RulesOf(turn).Quorum) is { } needed)
-            return needed;
+        var quorum = await WaitForQuorumAsync(scope, node, NodeTurn.RulesOf(turn).Quorum);
+        if (!quorum.IsDone)
+            return quorum;
         if (scope.Preview is not null)
             return Progress.Done;
 
@@ -47,7 +48,7 @@ public sealed class BeginNodeTurn : ClusterActivity, IPreviewed, ISafeguard
         if (await scope.Service<IGate>().NoteBaselineAsync(scope) is { IsDone: false } waiting)
             return waiting;
 
-        await scope.ClaimNodeAsync(node.Name);
+        await scope.ReserveNodeAsync(node.Name);
         return Progress.Done;
     }
 
@@ -91,14 +92,14 @@ public sealed class BeginNodeTurn : ClusterActivity, IPreviewed, ISafeguard
             turn.SetProperty(NodeTurn.HasHooksKey, true);
     }
 
-    private static async Task<Progress?> QuorumObstacleAsync(ClusterScope scope, PlannedNode node, QuorumRule rule)
+    private static async Task<Progress> WaitForQuorumAsync(ClusterScope scope, PlannedNode node, QuorumRule rule)
     {
         if (node.Role == NodeRole.Worker || rule == QuorumRule.InBody)
-            return null;
+            return Progress.Done;
         if (rule == QuorumRule.WithoutNode)
-            return await scope.Interlock.ObstacleAsync(scope, node.Name, Stakes.ControlPlane);
+            return await scope.Interlock.AskAsync(scope, node.Name, Stakes.ControlPlane);
 
-        var except = rule == QuorumRule.AllOthers ? node.Name : null;
+        var except = rule == QuorumRule.AllOthers ? node.Name : "";
         foreach (var cluster in EtcdCluster.All)
         {
             var progress = await WaitForEtcdQuorum.JudgeAsync(scope, cluster, needsAll: true, except);
@@ -106,7 +107,7 @@ public sealed class BeginNodeTurn : ClusterActivity, IPreviewed, ISafeguard
                 return progress;
         }
 
-        return null;
+        return Progress.Done;
     }
 
     /// <summary>The deletion of its machine ends a command, and neither a repair nor a recovery waits for a silent node.</summary>

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Text.Json.Serialization;
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Drains;
 using Masterplan.Activities.Etcd;
@@ -10,6 +9,7 @@ using Masterplan.Activities.Hooks;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Runbooks;
@@ -100,7 +100,7 @@ public sealed class NodeTurn : Frame, ICatchesFaults
         var body = loop?.Body ?? Body;
         if (context.GetProperty<bool>(IsGoneKey))
             return [];
-        if (loop is not null && ReadingTurn.Surrounds(context))
+        if (loop is not null && (rules.IsOfNewNode || ReadingTurn.Surrounds(context)))
             return [(body, true)];
 
         // Otherwise, the turn is a part of another turn of the same node, as a removal is of a replacement.
@@ -141,9 +141,9 @@ public sealed class NodeTurn : Frame, ICatchesFaults
     {
         var node = context.GetProperty<string>(Turn.NodeKey)!;
         var cluster = Turn.ClusterOf(context) ?? InputOf(context, "Cluster");
-        var claim = new NodeClaim(context.WorkflowExecutionContext.Id, node);
+        var reservation = new NodeReservation(context.WorkflowExecutionContext.Id, node);
         if (!ReadingTurn.Surrounds(context))
-            claim.End(context.GetRequiredService<ClaimBook>(), cluster);
+            reservation.End(context.GetRequiredService<ReservationBook>(), cluster);
 
         return base.EndAsync(context);
     }

@@ -5,6 +5,7 @@ using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Gates;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 
 namespace Masterplan.Activities.Frames;
 
@@ -14,7 +15,9 @@ namespace Masterplan.Activities.Frames;
 public sealed class OperationFrame : Frame
 {
     private const string IsUnattendedKey = "IsUnattended";
+    private const string AsksKey = "AsksForPlan";
 
+    private readonly ConfirmLosses _losses = new() { Id = "Losses" };
     private readonly AcquireDisruptionLock _lock = LockStep("Lock", TimeSpan.FromDays(1));
     private readonly AcquireDisruptionLock _briefLock = LockStep("BriefLock", TimeSpan.FromMinutes(30));
     private readonly NoteBaseline _baseline = new() { Id = "Baseline" };
@@ -37,7 +40,7 @@ public sealed class OperationFrame : Frame
 
     [JsonIgnore]
     public override IEnumerable<IActivity> Steps =>
-        [_lock, _briefLock, _baseline, _newNodes, _tryNewNodes, _spread, _release, _bucket, _wait, _tryWait, _gate];
+        [_losses, _lock, _briefLock, _baseline, _newNodes, _tryNewNodes, _spread, _release, _bucket, _wait, _tryWait, _gate];
 
     private protected override IEnumerable<IActivity> Drawable => [_lock, _briefLock];
 
@@ -51,7 +54,7 @@ public sealed class OperationFrame : Frame
         Ceiling = new(TimeSpan.FromSeconds(2)),
     };
 
-    protected override ValueTask ExecuteAsync(ActivityExecutionContext context)
+    protected override async ValueTask ExecuteAsync(ActivityExecutionContext context)
     {
         // Elsa forgets these inputs at the first wait, because no workflow declares them.
         context.TryGetWorkflowInput<bool>("Unattended", out var isUnattended);
@@ -60,7 +63,12 @@ public sealed class OperationFrame : Frame
 
         NotePurpose(context, Rules.LockPurpose ?? "");
         PassGate.CountNewNodesFromNow(context);
-        return BeginAsync(context);
+        var run = context.WorkflowExecutionContext.Id;
+        if (context.GetService<ILossApprovals>() is { } approvals
+            && await approvals.AsksForPlanAsync(run, InputOf(context, "Cluster"), context.CancellationToken))
+            context.SetProperty(AsksKey, true);
+
+        await BeginAsync(context);
     }
 
     private protected override (IActivity? Step, bool IsDue)[] OrderOf(ActivityExecutionContext context)
@@ -75,6 +83,7 @@ public sealed class OperationFrame : Frame
         var onlyWarns = !isPart && OnlyWarns(context);
         return
         [
+            (_losses, context.GetProperty<bool>(AsksKey)),
             (_lock, locks && !Rules.HasSchedule),
             (_briefLock, locks && Rules.HasSchedule),
             (_baseline, Rules.NotesBaseline),

@@ -16,6 +16,9 @@ internal sealed record TurnRules(string Reason, string LockPurpose)
     /// <summary>The cloud must be able to deliver a successor.</summary>
     public bool Replaces { get; init; }
 
+    /// <summary>The node serves nothing yet, so the turn has nothing to protect.</summary>
+    public bool IsOfNewNode { get; init; }
+
     public bool RefusesMasters { get; init; }
 
     /// <summary>The turn holds locksmith's semaphore too.</summary>

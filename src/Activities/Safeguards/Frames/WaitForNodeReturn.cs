@@ -52,6 +52,6 @@ public sealed class WaitForNodeReturn : NodeActivity, IUnplanned, ISafeguard
                 return Progress.NotYet($"{cluster.Id}-etcd: {health.Summary}");
         }
 
-        return await scope.WaitForApiServerAsync(name) ?? Progress.Done;
+        return await scope.WaitForApiServerAsync(name);
     }
 }

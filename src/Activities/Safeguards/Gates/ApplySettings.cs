@@ -1,10 +1,10 @@
-using Masterplan.Activities.Claims;
+using Masterplan.Activities.Driver;
 using Masterplan.Activities.Gates;
 using Masterplan.Activities.Hooks;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Masters;
-using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
@@ -113,7 +113,7 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
             return noting;
 
         var first = nodes[0];
-        if (first.Role == NodeRole.Master && await ObstacleAsync(scope, first.Name) is { } waiting)
+        if (first.Role == NodeRole.Master && await WaitForOtherMastersAsync(scope, first.Name) is { IsDone: false } waiting)
             return waiting;
 
         List<ConfigurationFault> faults = [.. await new SettingsTrial(scope, first, accepted.Of(first)).CheckAsync()];
@@ -136,12 +136,13 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
         var names = string.Join(", ", nodes.Select(node => $"'{node.Name}'"));
         var text = $"New settings are tried on {names}";
         var reason = $"{text}. Each must be healthy, or have its old ones back.";
-        return SafePoint.Leave(scope.Context, reason, text) ?? Progress.NotYet(text);
+        var hold = SafePoint.Leave(scope.Context, reason, text);
+        return hold.IsDone ? Progress.NotYet(text) : hold;
     }
 
-    private static async Task<Progress?> ObstacleAsync(ClusterScope scope, string master) =>
+    private static async Task<Progress> WaitForOtherMastersAsync(ClusterScope scope, string master) =>
         await new MasterChange(scope, master).WaitForEtcdAsync()
-        ?? await scope.Interlock.ObstacleAsync(scope, master, Stakes.ApiServer);
+        ?? await scope.Interlock.AskAsync(scope, master, Stakes.ApiServer);
 
     private static async Task<Progress> ContinueAsync(
         ClusterScope scope, AcceptedSettings accepted, List<Trial> trials)

@@ -42,10 +42,10 @@ internal sealed class Gate : IGate
         return null;
     }
 
-    public async Task<Progress?> PrepareDrainAsync(ClusterScope scope, string node)
+    public async Task<Progress> PrepareDrainAsync(ClusterScope scope, string node)
     {
         if (scope.Context.GetProperty<bool>(PreparedProperty))
-            return null;
+            return Progress.Done;
         if (await NoteBaselineAsync(scope) is { } waiting)
             return waiting;
 
@@ -53,7 +53,7 @@ internal sealed class Gate : IGate
             await CutOffWorkers.CordonAsync(scope, baseline, node);
 
         scope.Context.SetProperty(PreparedProperty, true);
-        return null;
+        return Progress.Done;
     }
 
     public async Task<IReadOnlyDictionary<string, string>> FindCutOffAsync(ClusterScope scope) =>

@@ -13,7 +13,7 @@ namespace Masterplan.Activities.Lifecycle.Settings;
     "Lets a component that keeps crashing with its own settings have those of the spec at once, without a trial. "
     + "The next configuration of its node writes them.",
     DisplayName = "Replace failing settings")]
-public sealed class ReplaceFailingSettings : ClusterActivity, IUnplanned, IOnlyChanges
+public sealed class ReplaceFailingSettings : ClusterActivity, IPreviewed, IOnlyChanges
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
@@ -37,6 +37,9 @@ public sealed class ReplaceFailingSettings : ClusterActivity, IUnplanned, IOnlyC
 
         return Progress.Done;
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) =>
+        scope.DescribeIfDrawnAsync("A component that crashes with its own settings gets those of the spec without a trial.");
 
     /// <summary>A part without own settings fails for another reason, and gets its trial.</summary>
     internal static NodeSettings Replace(NodeSettings current, NodeSettings wanted, string failing) => failing switch

@@ -199,7 +199,7 @@ internal sealed class SettingsTrial(ClusterScope scope, PlannedNode planned, Nod
 
         var changing = desired.StaticPods.ExceptBy(other.StaticPods.Select(pod => pod.Uid), pod => pod.Uid).ToList();
         var driver = new NodeDriver(scope, node, desired);
-        var starting = await driver.ConfigureAsync(NodeGoal.Trial, changes, changing);
+        var configuration = await driver.ConfigureAsync(NodeGoal.Trial, changes, changing);
 
         var health = new StartingParts(scope, node);
         if (driver.Pending == Act.AwaitUnits && await health.OfUnitsAsync(SettingsFiles.UnitsAtRisk(desired)) is [var ofUnit, ..])
@@ -212,8 +212,8 @@ internal sealed class SettingsTrial(ClusterScope scope, PlannedNode planned, Nod
 
         if (driver.Pending == Act.AwaitApiServer)
             return StartingParts.Starting(StaticPods.ApiServer, $"{StaticPods.ApiServer} is not ready");
-        if (starting is not null)
-            return StartingParts.Starting(NodeUnits.Kubelet, starting.Waiting);
+        if (!configuration.IsDone)
+            return StartingParts.Starting(NodeUnits.Kubelet, configuration.Waiting);
 
         await SettingsInventory.FinishAsync(scope, node, desired);
         return await health.InApiAsync(desired, trial.EarlierPressures);

@@ -1,10 +1,10 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Drains;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 
 namespace Masterplan.Activities.Interlocks;
@@ -33,6 +33,8 @@ internal sealed class FactReader(ClusterScope scope, string name, LossConsent co
         var stakes = facts.AtStake(change);
         if (stakes.HasFlag(Stakes.Pods))
             facts = facts with { Drain = await TurnDrain.Of(scope, name)!.ReadAsync(Patience) };
+        if (LeavesForGood(stakes))
+            facts = facts with { Stranded = await StrandedWorkloads.ReadAsync(scope, name) };
         if (stakes.HasFlag(Stakes.Disk))
             facts = facts with { Losses = await ReadAsync($"The local volumes of '{name}'", LossesAsync) };
 
@@ -65,7 +67,16 @@ internal sealed class FactReader(ClusterScope scope, string name, LossConsent co
         return parts;
     }
 
-    private async Task<List<string>> LossesAsync(ClusterScope reading)
+    /// <summary>A worker with volumes is stopped before its deletion.</summary>
+    private bool LeavesForGood(Stakes stakes)
+    {
+        if (scope.Plan.Masters.Any(master => master.Name == name))
+            return false;
+
+        return stakes.HasFlag(Stakes.Disk) || (stakes.HasFlag(Stakes.Pods) && TurnDrain.Of(scope, name)!.IsForGood);
+    }
+
+    private async Task<List<Loss>> LossesAsync(ClusterScope reading)
     {
         var api = await reading.AnyApiServerAsync();
         return await DiskData.NeedingConsentAsync(api, name, consent, reading.CancellationToken);

@@ -1,7 +1,7 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Drains;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 
 namespace Masterplan.Activities.Interlocks;
@@ -17,6 +17,7 @@ internal static class Interlock
             ?? OfQuorum(stakes, facts, EtcdCluster.Kubernetes, facts.Kubernetes)
             ?? OfApiServer(stakes, facts)
             ?? OfDrain(stakes, facts)
+            ?? OfStrandedPods(facts)
             ?? OfData(stakes, facts, consent)
             ?? new Ruling.Proceed();
     }
@@ -35,7 +36,7 @@ internal static class Interlock
         if (!stakes.HasFlag(stake) || member.Rest.Value is { HasQuorum: true })
             return null;
 
-        // Starting a stopped member again may restore the quorum. Its data may do so too, so its disk and its place stay.
+        // A stopped member may be restarted. Never delete or remove it, because its data may restore the quorum.
         var isForGood = (stakes & (Stakes.Disk | Stakes.Membership)) != Stakes.None;
         if (member.IsStopped && !isForGood)
             return null;
@@ -67,6 +68,8 @@ internal static class Interlock
         return new(Stakes.Pods, reason);
     }
 
+    private static Ruling.Keep? OfStrandedPods(Facts facts) => facts.Stranded.Count > 0 ? new(facts.Stranded) : null;
+
     private static Ruling? OfData(Stakes stakes, Facts facts, LossConsent consent)
     {
         if (!stakes.HasFlag(Stakes.Disk) || consent.CoversAll)
@@ -84,7 +87,10 @@ internal abstract record Ruling
 
     public sealed record Wait(Stakes For, string Reason) : Ruling;
 
-    public sealed record Ask(IReadOnlyList<string> Losses) : Ruling;
+    /// <summary>The drained worker stays until these workloads run elsewhere.</summary>
+    public sealed record Keep(IReadOnlyList<Shortfall> Workloads) : Ruling;
+
+    public sealed record Ask(IReadOnlyList<Loss> Losses) : Ruling;
 }
 
 /// <summary>A node and its peers, just before a change of that node.</summary>
@@ -106,8 +112,11 @@ internal sealed record Facts(string Node)
 
     public Observed<DrainState> Drain { get; init; }
 
-    /// <summary>One sentence for each local volume or folder.</summary>
-    public Observed<List<string>> Losses { get; init; }
+    /// <summary>The workloads that have left a worker that is about to be deleted, and do not run elsewhere.</summary>
+    public IReadOnlyList<Shortfall> Stranded { get; init; } = [];
+
+    /// <summary>One for each local volume or folder.</summary>
+    public Observed<List<Loss>> Losses { get; init; }
 
     public Stakes AtStake(Stakes change) =>
         Exemptions.Aggregate(change & Has, (left, exemption) => left & ~exemption.GivesUp);

@@ -1,7 +1,7 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 
-namespace Masterplan.Activities.Claims;
+namespace Masterplan.Activities.Reservations;
 
 /// <summary>
 /// Decides whether a run may start, and whether a step may take something down.
@@ -167,7 +167,7 @@ internal static class Arbiter
         var isMaster = situation.Masters.Contains(drain.Node);
         var limit = isMaster ? 1 : situation.Calendar.MaxUnavailable;
         var drained = situation.Drains
-            .Select(claim => claim.Node)
+            .Select(reservation => reservation.Node)
             .Where(node => node != drain.Node && situation.Masters.Contains(node) == isMaster)
             .ToList();
         if (drained.Count < limit)

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Claims;
+using Masterplan.Activities.Reservations;
 
 namespace Masterplan.Activities.Records;
 
@@ -39,6 +39,9 @@ public interface IClusterRuns
     /// <summary>False in a command that works on another run, and may end at any moment.</summary>
     bool IsAttended(string run) => true;
 
+    /// <summary>Also true of an unknown run, and on an engine that cannot describe its runs.</summary>
+    internal Task<bool> IsOverAsync(string run, CancellationToken cancellationToken) => Task.FromResult(true);
+
     /// <summary>Cancels a run that this interface has named.</summary>
     Task CancelAsync(string run, CancellationToken cancellationToken) => Task.CompletedTask;
 }
@@ -63,7 +66,7 @@ public sealed record ActiveRun(string Id, string Workflow, RunPace Pace, IReadOn
     internal bool IsAt(string node) => BusyNodes.Any(busy => busy.Name == node);
 }
 
-/// <summary>A node that an instance of this workflow has claimed.</summary>
+/// <summary>A node that an instance of this workflow has reserved.</summary>
 public sealed record BusyNode(string Name, string Workflow)
 {
     internal bool KeepsFiles => Workflow == WorkflowIds.NodeReboot;

@@ -7,9 +7,9 @@ public sealed class DisruptionLock(IDbContextFactory<ClusterDatabase> databases,
 {
     public static readonly TimeSpan Lease = TimeSpan.FromHours(1);
 
-    private readonly ClaimBook _claims = new(databases);
+    private readonly ReservationBook _reservations = new(databases);
 
-    internal ClaimBook Claims => _claims;
+    internal ReservationBook Reservations => _reservations;
 
     public static string Turn(string run, string node) => $"{run}/{node}";
 
@@ -21,13 +21,13 @@ public sealed class DisruptionLock(IDbContextFactory<ClusterDatabase> databases,
     {
         cancellationToken.ThrowIfCancellationRequested();
         var end = ClusterDatabase.Stamps.ConvertToProviderTyped(clock.GetUtcNow() + Lease);
-        var stored = _claims.Change<Claim>(KeyOf(cluster), claim =>
+        var stored = _reservations.Change<Reservation>(KeyOf(cluster), reservation =>
         {
-            claim ??= Claim.Free(fence: 0);
-            if (claim.Owner == owner)
-                return claim with { Purpose = purpose, ExpiresAt = end };
+            reservation ??= Reservation.Free(fence: 0);
+            if (reservation.Owner == owner)
+                return reservation with { Purpose = purpose, ExpiresAt = end };
 
-            return InForce(claim) is null ? new(owner, purpose, claim.Fence + 1, end) : claim;
+            return InForce(reservation) is null ? new(owner, purpose, reservation.Fence + 1, end) : reservation;
         });
 
         return Task.FromResult(stored.ToHolding());
@@ -36,46 +36,46 @@ public sealed class DisruptionLock(IDbContextFactory<ClusterDatabase> databases,
     public Task ReleaseAsync(string cluster, string owner, CancellationToken cancellationToken = default)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        if (_claims.Find<Claim>(KeyOf(cluster))?.Owner == owner)
-            _claims.Change<Claim>(KeyOf(cluster), Release);
+        if (_reservations.Find<Reservation>(KeyOf(cluster))?.Owner == owner)
+            _reservations.Change<Reservation>(KeyOf(cluster), Release);
 
         return Task.CompletedTask;
 
-        Claim Release(Claim? claim) =>
-            claim is null || claim.Owner == owner ? Claim.Free(claim?.Fence ?? 0) : claim;
+        Reservation Release(Reservation? reservation) =>
+            reservation is null || reservation.Owner == owner ? Reservation.Free(reservation?.Fence ?? 0) : reservation;
     }
 
     public async Task<LockHolding?> FindAsync(string cluster, CancellationToken cancellationToken = default)
     {
-        var found = await _claims.ListAsync<Claim>(cluster, ClaimKinds.Lock, cancellationToken);
-        return found is [var claim] ? InForce(claim) : null;
+        var found = await _reservations.ListAsync<Reservation>(cluster, ReservationKinds.Lock, cancellationToken);
+        return found is [var reservation] ? InForce(reservation) : null;
     }
 
     public async Task<bool> IsHeldByAsync(string run, CancellationToken cancellationToken = default)
     {
-        var found = await _claims.SearchAsync<Claim>(ClaimKinds.Lock, run, cancellationToken);
-        return found.Exists(claim => claim.Owner is { } owner && IsOf(run, owner));
+        var found = await _reservations.SearchAsync<Reservation>(ReservationKinds.Lock, run, cancellationToken);
+        return found.Exists(reservation => reservation.Owner is { } owner && IsOf(run, owner));
     }
 
     /// <summary>Whether the owner is this run, or its turn at a node.</summary>
     internal static bool IsOf(string run, string owner) =>
         owner == run || owner.StartsWith($"{run}/", StringComparison.Ordinal);
 
-    private static ClaimKey KeyOf(string cluster) => new(cluster, ClaimKinds.Lock);
+    private static ReservationKey KeyOf(string cluster) => new(cluster, ReservationKinds.Lock);
 
-    private LockHolding? InForce(Claim claim)
+    private LockHolding? InForce(Reservation reservation)
     {
-        if (claim.Owner is null)
+        if (reservation.Owner is null)
             return null;
 
-        var holding = claim.ToHolding();
+        var holding = reservation.ToHolding();
         return holding.ExpiresAt > clock.GetUtcNow() ? holding : null;
     }
 
-    /// <summary>A free lock keeps its claim, so that its fence never falls.</summary>
-    private sealed record Claim(string? Owner, string? Purpose, long Fence, long? ExpiresAt)
+    /// <summary>A free lock keeps its reservation, so that its fence never falls.</summary>
+    private sealed record Reservation(string? Owner, string? Purpose, long Fence, long? ExpiresAt)
     {
-        public static Claim Free(long fence) => new(null, null, fence, null);
+        public static Reservation Free(long fence) => new(null, null, fence, null);
 
         public LockHolding ToHolding()
         {

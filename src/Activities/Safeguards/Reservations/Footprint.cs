@@ -1,6 +1,6 @@
-namespace Masterplan.Activities.Claims;
+namespace Masterplan.Activities.Reservations;
 
-/// <summary>What the runs of a workflow claim. It names no other workflow.</summary>
+/// <summary>What the runs of a workflow reserve. It names no other workflow.</summary>
 internal sealed record Footprint(Reach Reach)
 {
     public static Footprint Routine { get; } = new(Reach.Disruptive);
@@ -57,7 +57,7 @@ internal enum Reach
     /// <summary>All but a final one. It changes the cluster only through other runs.</summary>
     Watching,
 
-    /// <summary>All. Only its claims keep their steps waiting.</summary>
+    /// <summary>All. Only its reservations keep their steps waiting.</summary>
     Undeclared,
 }
 

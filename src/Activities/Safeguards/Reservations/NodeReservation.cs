@@ -1,26 +1,26 @@
 using Masterplan.Activities.Records;
 
-namespace Masterplan.Activities.Claims;
+namespace Masterplan.Activities.Reservations;
 
 /// <summary>
 /// A run works on a node. The holder is the workflow instance that does the work: a child with the input
-/// "Node", or one in 'For each node'. A claim counts only until its holder ends.
+/// "Node", or one in 'For each node'. A reservation counts only until its holder ends.
 /// </summary>
-internal sealed record NodeClaim(string Holder, string Node)
+internal sealed record NodeReservation(string Holder, string Node)
 {
-    public static Task<IReadOnlyList<NodeClaim>> ListAsync(
-        ClaimBook claims, string cluster, CancellationToken token) =>
-        claims.ListAsync<NodeClaim>(cluster, ClaimKinds.Work, token);
+    public static Task<IReadOnlyList<NodeReservation>> ListAsync(
+        ReservationBook reservations, string cluster, CancellationToken token) =>
+        reservations.ListAsync<NodeReservation>(cluster, ReservationKinds.Work, token);
 
     public static Task EndAllAsync(RecordWriter writer, string holder, CancellationToken token) =>
         writer.ExecuteAsync(
             "DELETE FROM Claims WHERE Kind = {0} AND Subject LIKE {1}",
-            [ClaimKinds.Work, $"{holder}/%"],
+            [ReservationKinds.Work, $"{holder}/%"],
             token);
 
-    /// <summary>The writer commits the claims of many nodes together.</summary>
+    /// <summary>The writer commits the reservations of many nodes together.</summary>
     public async Task TakeAsync(
-        ClaimBook claims, RecordWriter writer, string cluster, CancellationToken token)
+        ReservationBook reservations, RecordWriter writer, string cluster, CancellationToken token)
     {
         const string Insert = """
             INSERT INTO Claims (Cluster, Kind, Subject, Json) VALUES ({0}, {1}, {2}, {3})
@@ -28,19 +28,19 @@ internal sealed record NodeClaim(string Holder, string Node)
             """;
 
         var key = KeyIn(cluster);
-        if (claims.Find<NodeClaim>(key) is not null)
+        if (reservations.Find<NodeReservation>(key) is not null)
             return;
 
         var json = JsonSerializer.Serialize(this);
         await writer.ExecuteAsync(Insert, [cluster, key.Kind, key.Subject, json], token);
     }
 
-    /// <summary>A preview has taken no claim, and must write nothing.</summary>
-    public void End(ClaimBook claims, string cluster)
+    /// <summary>A preview has taken no reservation, and must write nothing.</summary>
+    public void End(ReservationBook reservations, string cluster)
     {
-        if (claims.Find<NodeClaim>(KeyIn(cluster)) is not null)
-            claims.Delete(KeyIn(cluster));
+        if (reservations.Find<NodeReservation>(KeyIn(cluster)) is not null)
+            reservations.Delete(KeyIn(cluster));
     }
 
-    private ClaimKey KeyIn(string cluster) => new(cluster, ClaimKinds.Work, $"{Holder}/{Node}");
+    private ReservationKey KeyIn(string cluster) => new(cluster, ReservationKinds.Work, $"{Holder}/{Node}");
 }

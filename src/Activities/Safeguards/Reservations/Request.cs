@@ -1,6 +1,6 @@
 using Masterplan.Activities.Records;
 
-namespace Masterplan.Activities.Claims;
+namespace Masterplan.Activities.Reservations;
 
 /// <summary>A question to the arbiter.</summary>
 internal abstract record Request

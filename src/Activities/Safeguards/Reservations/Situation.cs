@@ -1,7 +1,7 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 
-namespace Masterplan.Activities.Claims;
+namespace Masterplan.Activities.Reservations;
 
 /// <summary>All that the arbiter sees of one cluster. The runs are the unfinished ones, oldest first.</summary>
 internal sealed record Situation(IReadOnlyList<ActiveRun> Runs)
@@ -15,9 +15,9 @@ internal sealed record Situation(IReadOnlyList<ActiveRun> Runs)
     public bool HasWorkers { get; init; } = true;
 
     /// <summary>The nodes that drains have taken out of service.</summary>
-    public IReadOnlyList<DrainClaim> Drains { get; init; } = [];
+    public IReadOnlyList<DrainReservation> Drains { get; init; } = [];
 
-    /// <summary>The run that has claimed the control plane.</summary>
+    /// <summary>The run that has reserved the control plane.</summary>
     public string? ControlPlane { get; init; }
 
     public MaintenanceSpec Calendar { get; init; } = new();
@@ -25,7 +25,7 @@ internal sealed record Situation(IReadOnlyList<ActiveRun> Runs)
     public DateTimeOffset Now { get; init; }
 
     public static Situation Of(
-        IReadOnlyList<ActiveRun> runs, ClusterPlan plan, IEnumerable<NodeRow> nodes, ClaimBook claims, DateTimeOffset now)
+        IReadOnlyList<ActiveRun> runs, ClusterPlan plan, IEnumerable<NodeRow> nodes, ReservationBook reservations, DateTimeOffset now)
     {
         var built = nodes
             .Where(node => node.ConfiguredAt is not null)
@@ -37,8 +37,8 @@ internal sealed record Situation(IReadOnlyList<ActiveRun> Runs)
             Masters = [.. plan.Masters.Select(master => master.Name)],
             HasMasters = plan.Masters.All(master => built.Contains(master.Name)),
             HasWorkers = plan.Workers.All(worker => built.Contains(worker.Name)),
-            Drains = DrainClaim.Of(claims, plan.Name),
-            ControlPlane = ControlPlaneClaim.FindRun(claims, plan.Name),
+            Drains = DrainReservation.Of(reservations, plan.Name),
+            ControlPlane = ControlPlaneReservation.FindRun(reservations, plan.Name),
             Calendar = plan.Spec.Maintenance,
             Now = now,
         };

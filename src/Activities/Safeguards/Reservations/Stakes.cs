@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Claims;
+namespace Masterplan.Activities.Reservations;
 
 /// <summary>The things that a change can take away from a node.</summary>
 [Flags]

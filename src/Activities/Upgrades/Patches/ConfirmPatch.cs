@@ -1,9 +1,9 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;

@@ -2,6 +2,7 @@ using Masterplan.Activities.Health;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 using Masterplan.Activities.Upgrades.Patches;
 
@@ -11,7 +12,7 @@ namespace Masterplan.Activities.Patches;
     "Records that a patch has failed, and notifies the channels. "
         + "If anything speaks against the version itself, it is not tried again.",
     DisplayName = "Reject patch")]
-public sealed class RejectPatch : PatchActivity
+public sealed class RejectPatch : PatchActivity, IPreviewed
 {
     [Required]
     [Input(DisplayName = "Reason", Description = "Why it has failed, in sentences.", Order = -7)]
@@ -60,6 +61,9 @@ public sealed class RejectPatch : PatchActivity
         await AnnounceAsync(scope, attempt);
         return Progress.Done;
     }
+
+    Task IPreviewed.PreviewAsync(ClusterScope scope) =>
+        scope.DescribeAsync("The patch is recorded as failed, so automatic patches may leave its version out.");
 
     // The schedule of notifications sends it if no later step does. A channel that is down must not delay the rollback.
     private static async Task AnnounceAsync(ClusterScope scope, PatchAttempt attempt)

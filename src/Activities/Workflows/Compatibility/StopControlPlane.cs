@@ -1,7 +1,7 @@
 using System.ComponentModel;
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 
@@ -18,8 +18,9 @@ public sealed class StopControlPlane : NodeActivity, IDisruptsNode, IMayBeExempt
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
-        if (RestoreEtcd.HoldCancel(scope) is { } holding)
-            return holding;
+        var hold = RestoreEtcd.HoldCancel(scope);
+        if (!hold.IsDone)
+            return hold;
 
         await using var node = await scope.OpenAsync(name);
         if (await RestoreEtcd.StopAsync(scope, node) is { } stopping)

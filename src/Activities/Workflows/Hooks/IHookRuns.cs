@@ -12,14 +12,14 @@ internal interface IHookRuns
 
     Task<string?> FindAsync(string key, CancellationToken token);
 
-    /// <summary>Starts the claim's current call.</summary>
-    Task<OperationStart> StartAsync(HookClaim claim, CancellationToken token);
+    /// <summary>Starts the reservation's current call.</summary>
+    Task<OperationStart> StartAsync(OwedHook owed, CancellationToken token);
 
     /// <summary>Starts the run that waits for a phase in place of the turn, unless that run exists.</summary>
-    Task DetachAsync(HookClaim claim, string phase, CancellationToken token);
+    Task DetachAsync(OwedHook owed, string phase, CancellationToken token);
 
     /// <summary>Whether the run that <see cref="DetachAsync"/> started is still working.</summary>
-    Task<bool> IsWorkingAsync(HookClaim claim, string phase, CancellationToken token);
+    Task<bool> IsWorkingAsync(OwedHook owed, string phase, CancellationToken token);
 
     /// <summary>Whether this instance is the run of a hook, or was started by such a run.</summary>
     Task<bool> IsInHookAsync(string instance, CancellationToken token);

@@ -7,7 +7,7 @@ namespace Masterplan.Activities.Hooks;
 /// The hooks of one turn. It is stored before the first hook starts, and deleted after the last has ended.
 /// It has its own copy of the hooks, so it outlasts the spec, the node and the cluster.
 /// </summary>
-internal sealed record HookClaim(string Turn, string Cluster, string Node, string Reason)
+internal sealed record OwedHook(string Turn, string Cluster, string Node, string Reason)
 {
     public const string Done = "done";
     public const string Aborted = "aborted";
@@ -46,7 +46,7 @@ internal sealed record HookClaim(string Turn, string Cluster, string Node, strin
         Change.Of(Verbs.Run, Subjects.Hook, hook.Name, Node, Reason, phase);
 
     /// <summary>Chooses the next call, unless one is under way or the phase has none left.</summary>
-    public HookClaim Next(string phase, DateTimeOffset now)
+    public OwedHook Next(string phase, DateTimeOffset now)
     {
         if (Call is not null)
             return this;
@@ -60,7 +60,7 @@ internal sealed record HookClaim(string Turn, string Cluster, string Node, strin
             .DistinctBy(one => one.Name);
         return Calling(hook) with { Ahead = [.. Ahead.Skip(1)], Owed = [.. owed] };
 
-        HookClaim Calling(HookSpec called) => this with
+        OwedHook Calling(HookSpec called) => this with
         {
             Calls = Calls + 1,
             IsStuck = false,
@@ -73,14 +73,14 @@ internal sealed record HookClaim(string Turn, string Cluster, string Node, strin
     }
 
     /// <summary>The problem is empty after a success.</summary>
-    public HookClaim EndCall(string problem) => this with
+    public OwedHook EndCall(string problem) => this with
     {
         Call = null,
         Failed = problem.Length == 0 ? Failed : [.. Failed, Call! with { Problem = problem }],
     };
 
     /// <summary>Prepares the retry of the phase's failed hooks.</summary>
-    public HookClaim Reported(string phase)
+    public OwedHook Reported(string phase)
     {
         var again = Failed.Where(call => call.Phase == phase).Select(call => call.Hook);
         var stuck = this with { Failed = [], IsStuck = true };
@@ -89,7 +89,7 @@ internal sealed record HookClaim(string Turn, string Cluster, string Node, strin
             : stuck with { Owed = [.. again] };
     }
 
-    public HookClaim Ended(string outcome)
+    public OwedHook Ended(string outcome)
     {
         if (IsOver)
             return this;

@@ -20,20 +20,20 @@ public sealed class RunDetachedHooks : DurableActivity, IUnplanned, ISafeguard
     {
         context.TryGetWorkflowInput<string>("Turn", out var turn);
         context.TryGetWorkflowInput<string>("Phase", out var phase);
-        if (context.GetService<HookBook>()?.Find(turn ?? "") is not { IsAwaited: false } claim)
+        if (context.GetService<HookBook>()?.Find(turn ?? "") is not { IsAwaited: false } owed)
             return Progress.Skipped;
 
         RenewDeadline(context);
         await context.GetRequiredService<IUsersRuns>()
-            .RecordClusterAsync(context.WorkflowExecutionContext.Id, claim.Cluster, cancellationToken);
+            .RecordClusterAsync(context.WorkflowExecutionContext.Id, owed.Cluster, cancellationToken);
         var runs = context.GetRequiredService<IHookRuns>();
-        if (phase == HookPhase.After && await runs.IsWorkingAsync(claim, HookPhase.Before, cancellationToken))
+        if (phase == HookPhase.After && await runs.IsWorkingAsync(owed, HookPhase.Before, cancellationToken))
             return Progress.NotYet("The hooks before the turn are still running");
 
         try
         {
             var runner = context.GetRequiredService<HookRunner>();
-            return await runner.RunAsync([claim], phase ?? "", cancellationToken) ?? Progress.Done;
+            return await runner.RunAsync([owed], phase ?? "", cancellationToken) ?? Progress.Done;
         }
         catch (HookException failure) when (phase == HookPhase.Before)
         {

@@ -15,7 +15,7 @@ internal sealed class TurnHooks(ClusterScope scope, string reason)
 
     private CancellationToken Token => scope.CancellationToken;
 
-    private HookBook Book => new(scope.Service<ClaimBook>());
+    private HookBook Book => new(scope.Service<ReservationBook>());
 
     private IHookRuns Runs => scope.FindService<IHookRuns>()
         ?? throw new ConfigurationException("The spec", "hooks", "Only Masterplan's own server runs hooks.");
@@ -30,17 +30,17 @@ internal sealed class TurnHooks(ClusterScope scope, string reason)
     public async Task<Progress?> BeforeAsync(params IEnumerable<string> nodes)
     {
         var held = await Book.HeldByAsync(Holder, Token);
-        var awaited = new List<HookClaim>();
+        var awaited = new List<OwedHook>();
         foreach (var node in nodes)
         {
-            var claim = held.Find(one => one.Node == node && !one.IsOver) ?? await ClaimAsync(node);
-            if (claim is { Ahead.Count: > 0 })
+            var owed = held.Find(one => one.Node == node && !one.IsOver) ?? await ReserveAsync(node);
+            if (owed is { Ahead.Count: > 0 })
                 await scope.PublishRecordsAsync();
 
-            if (claim is { IsAwaited: true })
-                awaited.Add(claim);
-            else if (claim is { Ahead.Count: > 0 })
-                await Runs.DetachAsync(claim, HookPhase.Before, Token);
+            if (owed is { IsAwaited: true })
+                awaited.Add(owed);
+            else if (owed is { Ahead.Count: > 0 })
+                await Runs.DetachAsync(owed, HookPhase.Before, Token);
         }
 
         return await WaitAsync(awaited, HookPhase.Before);
@@ -49,13 +49,13 @@ internal sealed class TurnHooks(ClusterScope scope, string reason)
     public async Task<Progress?> AfterAsync(Predicate<string> isNodeDone)
     {
         var held = await Book.HeldByAsync(Holder, Token);
-        var awaited = new List<HookClaim>();
-        foreach (var claim in held.Where(one => one.Reason == reason && isNodeDone(one.Node)))
+        var awaited = new List<OwedHook>();
+        foreach (var owed in held.Where(one => one.Reason == reason && isNodeDone(one.Node)))
         {
-            if (claim.IsAwaited)
-                awaited.Add(Book.Change(claim, stored => stored.Ended(HookClaim.Done)));
+            if (owed.IsAwaited)
+                awaited.Add(Book.Change(owed, stored => stored.Ended(OwedHook.Done)));
             else
-                await scope.Service<HookRunner>().HandOverAsync(claim, HookClaim.Done, Token);
+                await scope.Service<HookRunner>().HandOverAsync(owed, OwedHook.Done, Token);
         }
 
         return await WaitAsync(awaited, HookPhase.After);
@@ -72,9 +72,9 @@ internal sealed class TurnHooks(ClusterScope scope, string reason)
         else if (await IsAwaitedAsync(node))
             await ObstructIfBrokenAsync(hooks);
 
-        var claim = new HookClaim("", scope.Cluster, node, reason);
+        var owed = new OwedHook("", scope.Cluster, node, reason);
         foreach (var hook in hooks.Where(one => one.Has(phase)))
-            await scope.ListAsync(claim.ChangeOf(hook, phase));
+            await scope.ListAsync(owed.ChangeOf(hook, phase));
     }
 
     private async Task ObstructIfBrokenAsync(List<HookSpec> hooks)
@@ -89,7 +89,7 @@ internal sealed class TurnHooks(ClusterScope scope, string reason)
         }
     }
 
-    private async Task<HookClaim?> ClaimAsync(string node)
+    private async Task<OwedHook?> ReserveAsync(string node)
     {
         var hooks = Of(scope.Plan, node);
         if (hooks.Count == 0 || await Runs.IsInHookAsync(Holder, Token))
@@ -106,7 +106,7 @@ internal sealed class TurnHooks(ClusterScope scope, string reason)
             await Runs.CheckAsync(scope.Plan.Spec, hooks.Contains, Token);
 
         var turn = Surroundings.Current.NewId().ToString("N");
-        var claim = new HookClaim(turn, scope.Cluster, node, reason)
+        var owed = new OwedHook(turn, scope.Cluster, node, reason)
         {
             Run = scope.Run,
             Holder = Holder,
@@ -114,8 +114,8 @@ internal sealed class TurnHooks(ClusterScope scope, string reason)
             Ahead = hooks.FindAll(hook => hook.Has(HookPhase.Before)),
             Owed = [.. hooks.Where(hook => !hook.Has(HookPhase.Before)).Reverse()],
         };
-        Book.Add(claim);
-        return claim;
+        Book.Add(owed);
+        return owed;
     }
 
     /// <summary>Whoever replaces or removes a node that is down makes a repair too.</summary>
@@ -131,11 +131,11 @@ internal sealed class TurnHooks(ClusterScope scope, string reason)
         return api is not null && (await api.NodeAsync(node, Token))?.IsReady() == true;
     }
 
-    private async Task<Progress?> WaitAsync(List<HookClaim> claims, string phase)
+    private async Task<Progress?> WaitAsync(List<OwedHook> hooks, string phase)
     {
-        if (claims.Count == 0)
+        if (hooks.Count == 0)
             return null;
-        if (await scope.Service<HookRunner>().RunAsync(claims, phase, Token) is not { } waiting)
+        if (await scope.Service<HookRunner>().RunAsync(hooks, phase, Token) is not { } waiting)
             return null;
 
         DurableActivity.RenewDeadline(scope.Context);

@@ -61,7 +61,7 @@ public sealed class DeleteObjects : ObjectSelection, IPreviewed
 
         await scope.ListAsync(found.ConvertAll(ChangeOf));
         foreach (var one in found.Where(one => one.Key.HoldsData()))
-            scope.Preview!.DurableLosses.Enqueue($"{one.Key} is deleted with its data.");
+            scope.Preview!.Losses.Enqueue(new(LossKind.StoredObject, $"{one.Key}", $"{one.Key} is deleted with its data."));
     }
 
     private static bool IsPod(ObjectKey key) => key is { Group: "", Kind: "Pod" };

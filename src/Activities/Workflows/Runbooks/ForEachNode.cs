@@ -24,6 +24,10 @@ public sealed class ForEachNode : NodeSelection, IComposite, INodeLoop, IPreview
     private readonly SpreadAddOns _spread = OperationFrame.SpreadStep();
     private readonly ReleaseDisruptionLock _release = new() { Id = "Release" };
 
+    [Input(DisplayName = "New nodes", Order = -8.8f, DefaultValue = false,
+        Description = "Selects the nodes of the spec that are not built yet, masters first. They need no lock, drain or gate.")]
+    public Input<bool> NewNodes { get; set; } = new(false);
+
     [Input(DisplayName = "Only read", Order = -8.6f, DefaultValue = false,
         Description = "For a body that changes nothing: no lock, drain or gate, and up to 20 nodes at a time.")]
     public Input<bool> OnlyRead { get; set; } = new(false);
@@ -67,7 +71,7 @@ public sealed class ForEachNode : NodeSelection, IComposite, INodeLoop, IPreview
     TurnRules INodeLoop.RulesOf(ActivityExecutionContext turn)
     {
         var drains = LoopOf(turn).Drains;
-        return new(Turn.OfRunbook, "work on each node") { Drains = drains, Uncordons = drains };
+        return new(Turn.OfRunbook, "work on each node") { Drains = drains, Uncordons = drains, IsOfNewNode = LoopOf(turn).HasNewNodes };
     }
 
     bool INodeLoop.ContinuesPastFailure(ActivityExecutionContext turn) =>
@@ -91,7 +95,7 @@ public sealed class ForEachNode : NodeSelection, IComposite, INodeLoop, IPreview
         }
 
         var context = scope.Context;
-        var loop = context.Get(OnlyRead) ? ReadingLoop(context, nodes) : await ChangingLoopAsync(scope, nodes);
+        var loop = await LoopOverAsync(scope, nodes);
 
         // The body of a master may fail at a quorum check, such as that of a reboot.
         var dispensable = nodes.Where(node => loop.OnlyReads || node.Role == NodeRole.Worker);
@@ -104,6 +108,15 @@ public sealed class ForEachNode : NodeSelection, IComposite, INodeLoop, IPreview
         context.SetProperty(Turn.ClusterKey, scope.Cluster);
         context.SetProperty(ReadingTurn.Key, loop.OnlyReads);
         return Progress.Done;
+    }
+
+    private protected override async Task<IReadOnlyList<PlannedNode>> EligibleAsync(ClusterScope scope)
+    {
+        if (!scope.Context.Get(NewNodes))
+            return await base.EligibleAsync(scope);
+
+        var built = (await scope.NodesAsync()).Where(row => row.ConfiguredAt is not null).Select(row => row.Name);
+        return [.. scope.Plan.AllNodes.ExceptBy(built, node => node.Name)];
     }
 
     /// <summary>Begins the next batch, or ends the loop.</summary>
@@ -123,6 +136,17 @@ public sealed class ForEachNode : NodeSelection, IComposite, INodeLoop, IPreview
 
     private static NodeLoop LoopOf(ActivityExecutionContext turn) =>
         NodeLoop.Of(turn.ParentActivityExecutionContext!)!;
+
+    private async Task<NodeLoop> LoopOverAsync(ClusterScope scope, List<PlannedNode> nodes)
+    {
+        if (scope.Context.Get(OnlyRead))
+            return ReadingLoop(scope.Context, nodes);
+        if (!scope.Context.Get(NewNodes))
+            return await ChangingLoopAsync(scope, nodes);
+
+        var mastersFirst = nodes.OrderBy(node => node.Role == NodeRole.Worker).Select(node => node.Name);
+        return new([.. mastersFirst.Chunk(1)]) { HasNewNodes = true };
+    }
 
     private static NodeLoop ReadingLoop(ActivityExecutionContext context, List<PlannedNode> nodes)
     {
@@ -172,7 +196,7 @@ public sealed class ForEachNode : NodeSelection, IComposite, INodeLoop, IPreview
         if (loop.Active > 1 && !hasSuccessor)
             return;
 
-        if (loop.Batches.Length > 0 || loop.OnlyReads)
+        if (loop.Batches.Length > 0 || loop.OnlyReads || loop.HasNewNodes)
             await EndAsync(context);
         else if (loop.Drains)
             await context.ScheduleActivityAsync(_spread, ReleaseAsync);

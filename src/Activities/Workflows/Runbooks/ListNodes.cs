@@ -1,10 +1,12 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Runbooks;
 
-[Activity("Masterplan", "Actions", "Selects nodes by role, pool, label, name or age.",
+[Activity("Masterplan", "Actions",
+    "Selects nodes by role, pool, label, name or age. It also reports their versions, and when their certificates expire.",
     DisplayName = "List nodes")]
 public sealed class ListNodes : NodeSelection, IPreviewed
 {
@@ -17,14 +19,40 @@ public sealed class ListNodes : NodeSelection, IPreviewed
     [Output(DisplayName = "First", Description = "The first node's name; empty when there is none.")]
     public Output<string> First { get; set; } = default!;
 
+    [Output(DisplayName = "Details",
+        Description = "A list with name, role, pool, version, certificatesExpireAt and certificateDaysLeft for each node.")]
+    public Output<object> Details { get; set; } = default!;
+
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        var names = (await SelectAsync(scope)).ConvertAll(node => node.Name);
+        var nodes = await SelectAsync(scope);
+        var names = nodes.ConvertAll(node => node.Name);
         scope.Context.Set(Nodes, names);
         scope.Context.Set(Count, names.Count);
         scope.Context.Set(First, names.FirstOrDefault(""));
+        scope.Context.Set(Details, (object)await DescribeAsync(scope, nodes));
         return Progress.Done;
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
+
+    /// <summary>From Masterplan's records, so a node that is down is listed too. A node's first certificate to expire counts.</summary>
+    private static async Task<List<Dictionary<string, object?>>> DescribeAsync(ClusterScope scope, List<PlannedNode> nodes)
+    {
+        var rows = (await scope.Registry.NodesAsync(scope.Cluster, scope.CancellationToken)).ToDictionary(row => row.Name);
+        var certificates = scope.Service<CertificateInventory>().List(scope.Plan).ToLookup(held => held.Holder);
+        return nodes.ConvertAll(node =>
+        {
+            var first = certificates[node.Name].MinBy(held => held.NotAfter);
+            return new Dictionary<string, object?>
+            {
+                ["name"] = node.Name,
+                ["role"] = ClusterPlan.Word(node.Role),
+                ["pool"] = node.PoolName,
+                ["version"] = rows[node.Name].Version,
+                ["certificatesExpireAt"] = first?.NotAfter.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture),
+                ["certificateDaysLeft"] = first?.Left.Days,
+            };
+        });
+    }
 }

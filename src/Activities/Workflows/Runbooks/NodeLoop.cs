@@ -15,6 +15,8 @@ internal sealed record NodeLoop(string[][] Batches)
 
     public bool OnlyReads { get; init; }
 
+    public bool HasNewNodes { get; init; }
+
     public bool Drains { get; init; }
 
     /// <summary>The workflow took the disruption lock before the loop.</summary>

@@ -46,9 +46,9 @@ public abstract class NodeSelection : ClusterActivity, IMayFail
         StepInputException.ThrowIfAny([.. Faults(context)]);
 
         var values = new StepValues(context, scope.Cluster);
-        var built = await NodeSurvey.BuiltAsync(scope);
+        var eligible = await EligibleAsync(scope);
         var nodes = Candidates(scope, values.GetName(Names, "Names"))
-            .IntersectBy(built.Select(node => node.Name), node => node.Name);
+            .IntersectBy(eligible.Select(node => node.Name), node => node.Name);
         if (values.GetName(Pool, "Pool") is { Length: > 0 } pool)
             nodes = nodes.Intersect(scope.Plan.WorkersOf(pool));
         if (values.GetSelector(Label, "Label") is { Length: > 0 } label)
@@ -60,6 +60,9 @@ public abstract class NodeSelection : ClusterActivity, IMayFail
 
         return [.. nodes];
     }
+
+    /// <summary>The nodes among which the filters select.</summary>
+    private protected virtual Task<IReadOnlyList<PlannedNode>> EligibleAsync(ClusterScope scope) => NodeSurvey.BuiltAsync(scope);
 
     private static async Task<IEnumerable<string>> LabelledAsync(ClusterScope scope, string selector)
     {

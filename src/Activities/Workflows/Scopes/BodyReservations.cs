@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Masterplan.Activities.Records;
 using Masterplan.Runtime.Authoring.Verdicts;
 
@@ -6,18 +7,18 @@ namespace Masterplan.Activities.Scopes;
 /// <summary>
 /// The places in a run that have asked for its locks and cordons. A place lists the executions with the port Failed, from a step outwards.
 /// </summary>
-internal sealed class BodyClaims(ActivityExecutionContext context, string cluster)
+internal sealed class BodyReservations(ActivityExecutionContext context, string cluster)
 {
     public const string Lock = "disruption lock";
     public const string RebootLock = "reboot lock";
 
     private string Property => $"Claims on {cluster}";
 
-    /// <summary>Null outside the steps of a run. The claim of a cordon is its node's name.</summary>
-    public static BodyClaims? Of(ClusterScope scope) =>
+    /// <summary>Null outside the steps of a run. The reservation of a cordon is its node's name.</summary>
+    public static BodyReservations? Of(ClusterScope scope) =>
         scope is { IsInStep: true, Preview: null } ? new(scope.Context, scope.Cluster) : null;
 
-    public void Note(string claim)
+    public void Note(string reservation)
     {
         var place = new List<string>();
         for (var owner = context; owner is not null; owner = owner.ParentActivityExecutionContext)
@@ -27,18 +28,18 @@ internal sealed class BodyClaims(ActivityExecutionContext context, string cluste
         }
 
         var all = Read();
-        if (!all.Exists(known => known.Claim == claim && known.Place.SequenceEqual(place)))
-            Write([.. all, new(claim, place)]);
+        if (!all.Exists(known => known.Reservation == reservation && known.Place.SequenceEqual(place)))
+            Write([.. all, new(reservation, place)]);
     }
 
-    public void Forget(string claim) => Remove(known => known.Claim == claim);
+    public void Forget(string reservation) => Remove(known => known.Reservation == reservation);
 
     public void ForgetBody(string body) => Remove(known => known.Place.Contains(body));
 
-    /// <summary>Null if no step has noted the claim: a child run has taken it, or the host crashed before the checkpoint.</summary>
-    public bool? IsOnlyOf(string body, string claim)
+    /// <summary>Null if no step has noted the reservation: a child run has taken it, or the host crashed before the checkpoint.</summary>
+    public bool? IsOnlyOf(string body, string reservation)
     {
-        var takers = Read().FindAll(known => known.Claim == claim);
+        var takers = Read().FindAll(known => known.Reservation == reservation);
         return takers.Count == 0 ? null : takers.TrueForAll(taker => taker.Place.Contains(body));
     }
 
@@ -54,5 +55,5 @@ internal sealed class BodyClaims(ActivityExecutionContext context, string cluste
 
     private void Write(List<Taker> all) => context.WorkflowExecutionContext.SetProperty(Property, JsonSerializer.Serialize(all));
 
-    private sealed record Taker(string Claim, List<string> Place);
+    private sealed record Taker([property: JsonPropertyName("Claim")] string Reservation, List<string> Place);
 }

@@ -77,6 +77,9 @@ public sealed class ClusterScope
         return inherited;
     }
 
+    /// <summary>Whether the step is in a child workflow that does one phase of its parent's run.</summary>
+    internal bool IsInPhase => RunOf(Context) != Context.WorkflowExecutionContext.Id;
+
     public string Step => Context.Activity.Id ?? Context.Activity.Type;
 
     public CancellationToken CancellationToken { get; }
@@ -108,7 +111,7 @@ public sealed class ClusterScope
     internal ClusterScope Until(CancellationToken deadline) =>
         new(Service<IServiceProvider>(), Run, Plan, deadline) { IsReading = true };
 
-    /// <summary>For work that a step does on behalf of a calling run, which owns the resulting claims.</summary>
+    /// <summary>For work that a step does on behalf of a calling run, which owns the resulting reservations.</summary>
     internal ClusterScope OnBehalfOf(string run) => run == Run ? this : new(Context, Plan, CancellationToken) { Run = run };
 
     internal bool IsReading { get; private init; }
@@ -140,6 +143,16 @@ public sealed class ClusterScope
     internal string OptionalNode(Input<string> input) =>
         Context.Get(input) is { Length: > 0 } name ? NodeNamed(name).Name : "";
 
+    /// <summary>The same, but an input that is left empty means the node of the turn around the step.</summary>
+    internal string NamedOrCurrentNode(Input<string> input)
+    {
+        var named = OptionalNode(input);
+        if (named.Length > 0 || !input.IsWritten() || Turn.NodeOf(Context) is not { } current)
+            return named;
+
+        return NodeNamed(current).Name;
+    }
+
     /// <summary>The full names of the nodes that an input lists.</summary>
     internal List<string> NodesNamed(Input<List<string>> input) =>
         (Context.Get(input) ?? []).ConvertAll(name => NodeNamed(name).Name);
@@ -165,6 +178,33 @@ public sealed class ClusterScope
             Preview.Changes.Enqueue(change);
         return default!;
     }
+
+    /// <summary>Lists a change of the records, and makes it. In a preview, the function must store nothing for good.</summary>
+    internal async Task StoreAsync(Change change, Func<Task> store)
+    {
+        HasChanged = true;
+        if (Preview is not null)
+        {
+            Preview.RecordChanges.Enqueue(change);
+            await store();
+            return;
+        }
+
+        await Service<ChangeLog>().MakeAsync(Run, Cluster, [change], async () =>
+        {
+            await store();
+            return true;
+        }, cancellationToken: CancellationToken);
+
+        if (FindService<ILossApprovals>() is { } approvals)
+            await approvals.ExpireOutdatedAsync(Cluster, CancellationToken);
+    }
+
+    internal Task StoreAsync(Change change, Action store) => StoreAsync(change, () =>
+    {
+        store();
+        return Task.CompletedTask;
+    });
 
     private async Task<T> MakeAsync<T>(IReadOnlyCollection<Change> changes, Func<Task<T>> make, Func<T, bool>? isMade)
     {

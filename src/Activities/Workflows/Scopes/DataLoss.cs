@@ -13,35 +13,47 @@ internal interface ILossApprovals
 
     /// <summary>The consent with which the run has started, or has passed a 'Wait for approval'.</summary>
     Task<LossConsent> ConsentAsync(string instance, string cluster, CancellationToken cancellationToken);
+
+    /// <summary>Whether a second person must accept the losses in the plan of this operation, before its first step.</summary>
+    Task<bool> AsksForPlanAsync(string instance, string cluster, CancellationToken cancellationToken);
+
+    /// <summary>As <see cref="RequireAsync"/>, for the losses in the plan of the step's operation.</summary>
+    Task RequirePlanAsync(ClusterScope scope);
+
+    /// <summary>Ends the open approvals that a new spec or version has made void, so that the old spec cannot revive them.</summary>
+    Task ExpireOutdatedAsync(string cluster, CancellationToken cancellationToken);
 }
 
-/// <summary>An operation asks once for each subject, however many of its steps cause the loss.</summary>
-internal sealed record DataLoss(string Subject, string Text)
+/// <summary>The losses for which one step asks. An operation asks once for each item, however many of its steps cause the loss.</summary>
+internal sealed record DataLoss(string Subject, params IReadOnlyList<Loss> Items)
 {
-    /// <summary>The sentences that a plan has for this loss. A further one needs a further answer.</summary>
-    public IReadOnlyList<string> Items { get; init; } = [];
+    public static DataLoss OfVolumes(string node, IReadOnlyList<Loss> items) => new($"Delete the local volumes of '{node}'", items);
 
-    public static DataLoss Of(string subject, params IReadOnlyList<string> items) =>
-        new(subject, string.Join(' ', items)) { Items = items };
+    public static DataLoss OfEtcd(string cluster, params IReadOnlyList<Loss> items) =>
+        new($"Replace the data of cluster '{cluster}'", items);
 
-    public static DataLoss OfVolumes(string node, IReadOnlyList<string> items) =>
-        Of($"Delete the local volumes of '{node}'", items);
-
-    public static DataLoss OfEtcd(ClusterScope scope, string source) => new(
-        $"Replace the data of cluster '{scope.Cluster}'",
-        $"The cluster continues with {source}. Later changes are lost.");
-
-    public static DataLoss OfTeardown(ClusterScope scope) => new(
-        $"Tear down cluster '{scope.Cluster}'",
-        "Its machines and cloud resources are deleted. This cannot be undone.");
+    public static DataLoss OfTeardown(string cluster) => new($"Tear down cluster '{cluster}'", Teardown(cluster));
 
     public static DataLoss OfSecondPerson(string cluster) => new(
         $"Switch off the second person of cluster '{cluster}'",
-        "One person can then accept losses and decide approvals alone.");
+        new Loss(LossKind.SecondPerson, cluster, "One person can then accept losses and decide approvals alone."));
 
-    /// <summary>The step that gives up the data calls this, so no drawing can leave it out.</summary>
-    public Task ConfirmAsync(ClusterScope scope) =>
-        scope is { IsInStep: true, Preview: null } && scope.FindService<ILossApprovals>() is { } approvals
-            ? approvals.RequireAsync(scope, this)
-            : Task.CompletedTask;
+    public static Loss Teardown(string cluster) =>
+        new(LossKind.Cluster, cluster, $"The machines and cloud resources of cluster '{cluster}' are deleted. This cannot be undone.");
+
+    /// <summary>The step that gives up the data calls this, so no drawing can leave it out. A plan lists the items instead.</summary>
+    public Task ConfirmAsync(ClusterScope scope)
+    {
+        if (scope.Preview is { } preview)
+        {
+            foreach (var item in Items)
+                preview.Losses.Enqueue(item);
+        }
+        else if (scope.IsInStep && Items.Count > 0 && scope.FindService<ILossApprovals>() is { } approvals)
+        {
+            return approvals.RequireAsync(scope, this);
+        }
+
+        return Task.CompletedTask;
+    }
 }

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Claims;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;

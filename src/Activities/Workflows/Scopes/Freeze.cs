@@ -1,5 +1,5 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 
@@ -58,8 +58,8 @@ internal static class Freeze
 
     private static async Task<List<string>> BegunNodesAsync(ClusterScope scope)
     {
-        var drains = DrainClaim.Of(scope.Service<ClaimBook>(), scope.Cluster);
-        var drained = drains.Where(claim => claim.Run == scope.Run).Select(claim => claim.Node);
+        var drains = DrainReservation.Of(scope.Service<ReservationBook>(), scope.Cluster);
+        var drained = drains.Where(reservation => reservation.Run == scope.Run).Select(reservation => reservation.Node);
         var rows = await scope.NodesAsync();
         var rebooting = rows.Where(row => row.RebootRun == scope.Run).Select(row => row.Name);
         return [.. drained, .. rebooting];

@@ -12,8 +12,8 @@ internal interface IGate
     /// <summary>Notes the run's baseline, unless it has one. Null once that is done.</summary>
     Task<Progress?> NoteBaselineAsync(ClusterScope scope);
 
-    /// <summary>Also cordons the other workers that are cut off. Null once the drain may begin.</summary>
-    Task<Progress?> PrepareDrainAsync(ClusterScope scope, string node);
+    /// <summary>Also cordons the other workers that are cut off. Done once the drain may begin.</summary>
+    Task<Progress> PrepareDrainAsync(ClusterScope scope, string node);
 
     /// <summary>The workers that a drain would cordon, each with a warning that names its fault.</summary>
     Task<IReadOnlyDictionary<string, string>> FindCutOffAsync(ClusterScope scope);

@@ -23,7 +23,7 @@ internal static class ScopeGenerations
 
     /// <summary>For a record that must reach the bucket before its effect, outside of a change's start.</summary>
     public static Task PublishRecordsAsync(this ClusterScope scope) =>
-        scope.FindService<IGenerations>()?.BeforeChangeAsync(scope) ?? Task.CompletedTask;
+        scope.FindService<IGenerations>()?.BeforeChangeAsync(scope, () => BegunChanges.IsInRestoreAsync(scope)) ?? Task.CompletedTask;
 
     public static Task SettleRecordsAsync(this ClusterScope scope) =>
         scope.FindService<IGenerations>()?.SettleAsync(scope) ?? Task.CompletedTask;

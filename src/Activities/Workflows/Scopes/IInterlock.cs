@@ -1,10 +1,11 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Scopes;
 
-/// <summary>Checks a stop or a deletion against fresh facts.</summary>
+/// <summary>Checks a stop, a deletion or a new version against fresh facts.</summary>
 internal interface IInterlock
 {
     /// <summary>A step has this property while the cluster cannot do without its node.</summary>
@@ -13,6 +14,9 @@ internal interface IInterlock
     /// <summary>Directly precedes the changes. Throws <see cref="NotYetException"/> unless they may be made now.</summary>
     Task PassAsync(ClusterScope scope, IEnumerable<Change> changes);
 
-    /// <summary>Asks early, so that a step prepares no act that would have to wait. Null if nothing is in the way.</summary>
-    Task<Progress?> ObstacleAsync(ClusterScope scope, string node, Stakes stakes);
+    /// <summary>Asks early, so that a step prepares no act that would have to wait. Done if nothing is in the way.</summary>
+    Task<Progress> AskAsync(ClusterScope scope, string node, Stakes stakes);
+
+    /// <summary>Precedes a new version for these programs of a node. Throws if it would break Kubernetes' rules on version skew.</summary>
+    Task CheckSkewAsync(ClusterScope scope, string node, IEnumerable<string> programs, KubernetesVersion version);
 }

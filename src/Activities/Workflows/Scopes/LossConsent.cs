@@ -1,13 +1,15 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 
 namespace Masterplan.Activities.Scopes;
 
-/// <summary>The losses that a person has accepted for a run, as digests of their sentences. Null accepts all.</summary>
+/// <summary>The losses that a person has accepted for a run, as digests of their IDs. Null accepts all.</summary>
 internal sealed record LossConsent(IReadOnlyList<string>? Digests)
 {
     /// <summary>So many fit into a request's address. Plans list the losses of stored data first.</summary>
     private const int MostSent = 400;
+
+    private const string IdsMark = "ids";
 
     public static LossConsent All { get; } = new(Digests: null);
 
@@ -16,9 +18,12 @@ internal sealed record LossConsent(IReadOnlyList<string>? Digests)
     /// <summary>The start of a run for which a person has seen a list. Only such a list has the data of hostPaths.</summary>
     public DateTimeOffset? ListedAt { get; init; }
 
+    /// <summary>The runs and clients of 0.6.0 and earlier have the digests of sentences, and none for an operation's purpose.</summary>
+    public bool IsOfSentences { get; init; }
+
     public bool CoversAll => Digests is null;
 
-    public static LossConsent Of(IEnumerable<string> listed) => new([.. listed.Select(DigestOf)]);
+    public static LossConsent Of(IEnumerable<string> ids) => new([.. ids.Distinct().Select(DigestOf)]);
 
     /// <summary>A recovery has announced the loss of its machines, and must not wait for the API that it restores.</summary>
     public static async Task<LossConsent> OfAsync(ClusterScope scope)
@@ -29,14 +34,36 @@ internal sealed record LossConsent(IReadOnlyList<string>? Digests)
         return await approvals.ConsentAsync(scope.Context.WorkflowExecutionContext.Id, scope.Cluster, scope.CancellationToken);
     }
 
-    public static LossConsent Parse(string text) => new(text.Split('-', StringSplitOptions.RemoveEmptyEntries));
+    public static LossConsent Parse(string text)
+    {
+        var words = text.Split('-', StringSplitOptions.RemoveEmptyEntries);
+        return new([.. words.Except([IdsMark])]) { IsOfSentences = !words.Contains(IdsMark) };
+    }
 
-    public List<string> Uncovered(IEnumerable<string> losses) =>
-        Digests is null ? [] : [.. losses.ExceptBy(Digests, DigestOf)];
+    public LossConsent With(IEnumerable<string> ids) => this with { Digests = [.. Digests ?? [], .. Of(ids).Digests!] };
+
+    public List<Loss> Uncovered(IEnumerable<Loss> losses)
+    {
+        if (Digests is null)
+            return [];
+
+        var accepted = Digests.ToHashSet(StringComparer.Ordinal);
+        return [.. losses.Where(loss => !IsAccepted(loss))];
+
+        bool IsAccepted(Loss loss) =>
+            accepted.Contains(DigestOf(loss.Id))
+            || accepted.Contains(DigestOf(loss.Text))
+            || accepted.Contains(DigestOf(loss.Released))
+            || (IsOfSentences && loss.WasImplied);
+    }
 
     /// <summary>The form for requests and inputs. It is never empty, because an empty value counts as none.</summary>
-    public override string ToString() => $"-{string.Join('-', Digests?.Take(MostSent) ?? [])}";
+    public override string ToString()
+    {
+        var mark = IsOfSentences ? "" : IdsMark;
+        return $"{mark}-{string.Join('-', Digests?.Take(MostSent) ?? [])}";
+    }
 
-    private static string DigestOf(string loss) =>
-        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(loss)))[..12];
+    private static string DigestOf(string id) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(id)))[..12];
 }

@@ -1,84 +1,9 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Records;
 
-public abstract class NamedClusterActivity : DurableActivity
-{
-    [Input(
-        DisplayName = "Cluster",
-        Description = "The cluster's name; empty takes the workflow's input 'Cluster'.",
-        Order = -10)]
-    public Input<string> Cluster { get; set; } = new("");
-
-    /// <summary>
-    /// A script or variable that yields nothing is a mistake, and must not select another cluster.
-    /// </summary>
-    protected internal string ClusterOf(ActivityExecutionContext context)
-    {
-        var named = context.Get(Cluster) ?? "";
-        if (named.Length > 0 || !Cluster.IsWritten())
-            return named;
-
-        context.TryGetWorkflowInput<string>("Cluster", out var input);
-        return Turn.ClusterOf(context) ?? input ?? "";
-    }
-
-    private protected override string? SubjectOf(ActivityExecutionContext context) => ClusterOf(context);
-
-    private protected sealed override void CheckRights(ActivityExecutionContext context)
-    {
-        if (context.GetService<IUsersRuns>()?.RefusalOf(context, () => ClusterOf(context)) is { } refusal)
-            throw new StepInputException(refusal);
-    }
-
-    /// <summary>Throws if the cluster is unknown. From now on, the run is listed under it.</summary>
-    private protected async Task<ClusterScope> EnterAsync(
-        ActivityExecutionContext context, CancellationToken cancellationToken)
-    {
-        if (ReadingTurn.Surrounds(context) && !ReadingTurn.Allows(GetType()))
-            throw new StepInputException(ReadingTurn.RefusalOf(Name ?? Id));
-
-        var registry = context.GetRequiredService<ClusterRegistry>();
-        var plan = await registry.PlanAsync(ClusterOf(context), cancellationToken);
-        var scope = new ClusterScope(context, plan, cancellationToken);
-        if (scope.FindService<IUsersRuns>() is { } runs)
-        {
-            await runs.AdmitAsync(context.WorkflowExecutionContext.Id, GetType(), cancellationToken);
-            await runs.RecordClusterAsync(scope.Run, scope.Cluster, cancellationToken);
-
-            var isChild = scope.Run != context.WorkflowExecutionContext.Id;
-            if (isChild && context.TryGetWorkflowInput<string>("Node", out var node) && node is [_, ..])
-                await scope.ClaimNodeAsync(node);
-        }
-
-        return scope;
-    }
-}
-
-public abstract class ClusterActivity : NamedClusterActivity
-{
-    protected abstract Task<Progress> AttemptAsync(ClusterScope scope);
-
-    protected sealed override async Task<Progress> AttemptAsync(
-        ActivityExecutionContext context, CancellationToken cancellationToken)
-    {
-        var scope = await EnterAsync(context, cancellationToken);
-        try
-        {
-            var progress = await AttemptAsync(scope);
-            if (progress.IsDone && context.GetProperty<bool>(StopClaim.Property))
-                StopClaim.End(scope.Service<ClaimBook>(), scope.Cluster, scope.Execution);
-            return progress.IsDone && this is IOnlyChanges && !scope.HasChanged ? Progress.Skipped : progress;
-        }
-        catch (NotYetException reason) when (Freeze.Holds(context))
-        {
-            return Freeze.Wait(reason, context.Get(Deadline));
-        }
-    }
-}
-
+/// <summary>A step that works on one node: the node of its input, or else that of the turn around it.</summary>
 public abstract class NodeActivity : ClusterActivity
 {
     [Required]
@@ -98,8 +23,9 @@ public abstract class NodeActivity : ClusterActivity
             await Freeze.PassAsync(scope, name);
 
         // A person may have skipped the step with which the turn begins.
-        if (scope.Preview is null && Turn.NodeOf(scope.Context) == name && !ReadingTurn.Surrounds(scope.Context))
-            await scope.ClaimNodeAsync(name);
+        var isInChangingTurn = Turn.NodeOf(scope.Context) == name && !ReadingTurn.Surrounds(scope.Context);
+        if (scope.Preview is null && isInChangingTurn)
+            await scope.ReserveNodeAsync(name);
 
         return await AttemptAsync(scope, name);
     }
@@ -120,6 +46,8 @@ public abstract class NodeActivity : ClusterActivity
 
         return Turn.NodeOf(context) ?? "";
     }
+
+    internal sealed override string NodeIn(ClusterScope scope) => NodeOf(scope);
 
     private protected string NodeOf(ClusterScope scope)
     {

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Pki;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Specs;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -38,6 +38,9 @@ internal sealed class Preview(IServiceProvider services, ClusterPlan plan, Clust
 
     public Footprint Footprint { get; init; } = Footprint.Routine;
 
+    /// <summary>False in the plan of an operation.</summary>
+    public bool IsOfUsersWorkflow { get; set; }
+
     /// <summary>
     /// In a plan of several runs: the checked spec of the next bootstrap, which the stored one would refuse.
     /// </summary>
@@ -73,10 +76,13 @@ internal sealed class Preview(IServiceProvider services, ClusterPlan plan, Clust
 
     public ConcurrentQueue<Change> Changes { get; } = new();
 
-    public ConcurrentQueue<string> Losses { get; } = new();
+    /// <summary>Apart from the other changes, because they end no wait for the cluster.</summary>
+    public ConcurrentQueue<Change> RecordChanges { get; } = new();
 
-    /// <summary>Data that was meant to last. A plan lists it first.</summary>
-    public ConcurrentQueue<string> DurableLosses { get; } = new();
+    /// <summary>The types of the steps that the plan has passed.</summary>
+    public ConcurrentDictionary<Type, bool> Visited { get; } = new();
+
+    public ConcurrentQueue<Loss> Losses { get; } = new();
 
     public ConcurrentQueue<string> Drift { get; } = new();
 

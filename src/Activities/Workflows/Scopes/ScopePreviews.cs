@@ -19,6 +19,10 @@ internal static class ScopePreviews
         return Task.CompletedTask;
     }
 
+    /// <summary>For the small steps that plans of operations leave out. A plan names them only where a person has drawn them.</summary>
+    public static Task DescribeIfDrawnAsync(this ClusterScope scope, string effect) =>
+        scope.Preview!.IsOfUsersWorkflow && !scope.IsInPhase ? scope.DescribeAsync(effect) : Task.CompletedTask;
+
     /// <summary>The step would wait for this until its deadline.</summary>
     public static void Obstruct(this ClusterScope scope, string obstacle) =>
         (scope.MayFail() ? scope.Preview!.Warnings : scope.Preview!.Obstacles).Enqueue(obstacle);

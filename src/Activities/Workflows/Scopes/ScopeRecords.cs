@@ -60,7 +60,7 @@ internal static class ScopeRecords
         scope.RememberAsync(node.Name, row => row.ForgetMachine(ClusterRegistry.IsMember(scope.Plan, node)));
 
     /// <summary>Stores a changed text of the spec, which the caller has checked.</summary>
-    public static async Task AcceptAsync(this ClusterScope scope, string specYaml)
+    public static Task AcceptAsync(this ClusterScope scope, string specYaml) => scope.StoreAsync(RecordChanges.Spec, async () =>
     {
         if (scope.Preview is null)
         {
@@ -70,7 +70,7 @@ internal static class ScopeRecords
 
         var known = await scope.Registry.FindAsync(scope.Cluster, scope.CancellationToken);
         scope.Preview.Accept(known!.ReadSpec().Replace(specYaml).Spec);
-    }
+    });
 
     /// <summary>
     /// True in a preview if no master has data yet, so that etcd and the API would be empty.

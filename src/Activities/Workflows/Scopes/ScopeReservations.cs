@@ -1,17 +1,17 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Scopes;
 
 /// <summary>How steps ask the arbiter.</summary>
-internal static class ScopeClaims
+internal static class ScopeReservations
 {
     public static async Task<Situation> SituationAsync(this ClusterScope scope)
     {
         var runs = await scope.ActiveRunsAsync();
         var nodes = await scope.NodesAsync();
-        return Situation.Of(runs, scope.Plan, nodes, scope.Service<ClaimBook>(), scope.Clock.GetUtcNow());
+        return Situation.Of(runs, scope.Plan, nodes, scope.Service<ReservationBook>(), scope.Clock.GetUtcNow());
     }
 
     public static async Task<Verdict> AskAsync(this ClusterScope scope, Request request) =>
@@ -29,12 +29,12 @@ internal static class ScopeClaims
     }
 
     /// <summary>Takes demo-worker-1 or worker-1.</summary>
-    public static Task ClaimNodeAsync(this ClusterScope scope, string node)
+    public static Task ReserveNodeAsync(this ClusterScope scope, string node)
     {
         var name = scope.Plan.FindNode($"{scope.Cluster}-{node}")?.Name ?? node;
-        var claim = new NodeClaim(scope.Context.WorkflowExecutionContext.Id, name);
-        var (claims, writer) = (scope.Service<ClaimBook>(), scope.Service<RecordWriter>());
-        return claim.TakeAsync(claims, writer, scope.Cluster, scope.CancellationToken);
+        var reservation = new NodeReservation(scope.Context.WorkflowExecutionContext.Id, name);
+        var (reservations, writer) = (scope.Service<ReservationBook>(), scope.Service<RecordWriter>());
+        return reservation.TakeAsync(reservations, writer, scope.Cluster, scope.CancellationToken);
     }
 
     /// <summary>Takes the disruption lock, also from a run that lends it. Returns its holder.</summary>
@@ -45,7 +45,7 @@ internal static class ScopeClaims
         if (isHeldUp || !await locks.IsHeldByAsync(scope.Run, token))
             await Freeze.PassAsync(scope);
 
-        BodyClaims.Of(scope)?.Note(BodyClaims.Lock);
+        BodyReservations.Of(scope)?.Note(BodyReservations.Lock);
         var holding = await locks.TakeAsync(scope.Cluster, owner, purpose, token);
         if (DisruptionLock.RunOf(holding.Owner) == scope.Run)
             return holding;

@@ -8,10 +8,12 @@ internal static class Causes
     public const string CloudCredentials = "cloud-credentials";
     public const string CloudUnavailable = "cloud-unavailable";
     public const string EtcdFull = "etcd-full";
+    public const string EtcdPortBusy = "etcd-port-busy";
     public const string MasterAway = "master-away";
     public const string MissedStage = "missed-stage";
     public const string NotDrained = "not-drained";
     public const string NotLaunched = "not-launched";
+    public const string NotRegistered = "not-registered";
 
     /// <summary>The types of the step and of its fault say all that is known.</summary>
     public const string Other = "other";

@@ -6,11 +6,12 @@ internal static class SafePoint
     private const string Hold = "CancelHold";
     private const string Requested = "CancelRequested";
 
-    /// <summary>Null once the hold is stored. Until then, the step must return the wait and change nothing.</summary>
-    public static Progress? Leave(ActivityExecutionContext context, string reason, string waiting)
+    /// <summary>Done once the hold is stored. Until then, the step must return the wait and change nothing.</summary>
+    public static Progress Leave(ActivityExecutionContext context, string reason, string waiting)
     {
         if (Has(context, Hold))
-            return null;
+            return Progress.Done;
+
         context.WorkflowExecutionContext.SetProperty(Hold, reason);
         return Progress.NotYet(waiting, TimeSpan.Zero);
     }

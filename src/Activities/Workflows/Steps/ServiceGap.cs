@@ -4,41 +4,45 @@ namespace Masterplan.Activities.Steps;
 /// The short time in which a step has stopped a program and not yet started its successor. A cancel or a pause
 /// waits for its end, but not for long: the node may have failed, and a recovery may be the one that cancels.
 /// </summary>
-internal static class ServiceGap
+internal sealed class ServiceGap(ActivityExecutionContext context)
 {
-    private const string Opened = "GapOpenedAt";
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(3);
 
-    /// <summary>Null once the program may be stopped. Until then, the step must return the wait.</summary>
-    public static Progress? Open(ActivityExecutionContext context, string reason)
-    {
-        if (OpenedAt(context) is not null || SafePoint.IsLeft(context))
-            return null;
+    private readonly StepTimer _timer = new(context, "GapOpenedAt");
 
-        context.SetProperty(Opened, $"{DurableActivity.Spent(context):c}");
+    /// <summary>Also true if the run holds a cancel back for another reason, such as a trial of new settings.</summary>
+    public bool IsHeld => SafePoint.IsLeft(context);
+
+    /// <summary>Done once a checkpoint has stored the hold. Only then may the program be stopped.</summary>
+    public Progress Open(string reason)
+    {
+        if (IsHeld)
+            return Progress.Done;
+
+        _timer.Restart();
         return SafePoint.Leave(context, $"{reason}.", reason);
     }
 
-    public static void Close(ActivityExecutionContext context)
+    /// <summary>The program has just been stopped. The time before that does not count, because the step may have had to wait.</summary>
+    public void NoteStop()
     {
-        if (OpenedAt(context) is null)
+        if (_timer.IsRunning)
+            _timer.Restart();
+    }
+
+    public void Close()
+    {
+        if (!_timer.IsRunning)
             return;
 
-        context.SetProperty(Opened, "");
+        _timer.Reset();
         SafePoint.Reach(context);
     }
 
-    public static void StopHoldingIfOverdue(ActivityExecutionContext context)
+    /// <summary>The step opens a new gap before it stops another program.</summary>
+    public void CloseIfOverdue()
     {
-        if (DurableActivity.Spent(context) - OpenedAt(context) > Longest)
-            SafePoint.Reach(context);
-    }
-
-    private static TimeSpan? OpenedAt(ActivityExecutionContext context)
-    {
-        if (context.GetProperty<string>(Opened) is not { Length: > 0 } text)
-            return null;
-
-        return TimeSpan.Parse(text, CultureInfo.InvariantCulture);
+        if (_timer.Elapsed > Longest)
+            Close();
     }
 }

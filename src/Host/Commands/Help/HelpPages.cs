@@ -1,6 +1,6 @@
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 
 namespace Masterplan.Host.Commands.Help;
 

@@ -1,10 +1,10 @@
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Plans;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Plans;
+using Masterplan.Operations.Runs.Reservations;
 
-namespace Masterplan.Host.Clusters.Apply;
+namespace Masterplan.Operations.Clusters.Apply;
 
 /// <summary>
 /// What an apply may do. The host adds it to the run's input, so both are stored in one transaction.
@@ -12,7 +12,7 @@ namespace Masterplan.Host.Clusters.Apply;
 /// <param name="IsAdmin">Whether the caller was an admin.</param>
 /// <param name="Runs">The parts, in their order.</param>
 /// <param name="Changes">The changes of the spec, for the audit log.</param>
-/// <param name="Losses">The identities of the accepted losses. Null accepts all.</param>
+/// <param name="Losses">The IDs of the accepted losses. Null accepts all.</param>
 internal sealed record Admission(
     bool IsAdmin,
     IReadOnlyList<ApplyRun> Runs,

@@ -1,16 +1,16 @@
 using Masterplan.Activities.Apply;
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Plans;
-using Masterplan.Host.Clusters.Steering;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Plans;
+using Masterplan.Operations.Runs.Reservations;
+using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Apply;
+namespace Masterplan.Operations.Clusters.Apply;
 
 /// <summary>Hands the parts of an apply to its workflow.</summary>
 internal sealed class ApplyCourse(
@@ -18,7 +18,7 @@ internal sealed class ApplyCourse(
     IWorkflowInstances instances,
     ActiveRuns active,
     ApplyParts parts,
-    ClaimBook claims,
+    ReservationBook reservations,
     TimeProvider clock)
     : IApplyCourse
 {
@@ -43,17 +43,17 @@ internal sealed class ApplyCourse(
         var left = admission.Runs.Skip(index).ToList();
         if (left is not [var next, ..])
         {
-            UnappliedSpec.Forget(claims, scope.Cluster);
+            UnappliedSpec.Forget(reservations, scope.Cluster);
             return null;
         }
 
-        new UnappliedSpec(run, left.ConvertAll(part => part.Title)).Save(claims, scope.Cluster);
+        new UnappliedSpec(run, left.ConvertAll(part => part.Title)).Save(reservations, scope.Cluster);
         var operation = WorkflowOperations.Named(next.Workflow);
         var input = await InputOfAsync(operation, next, scope);
-        await WaitForTurnAsync(run, operation, input, cancellationToken);
+        await WaitUntilAllowedAsync(run, operation, input, cancellationToken);
         if (index > 0 || clock.GetUtcNow() - apply.CreatedAt > Fresh)
         {
-            await scope.Get<ClusterRuns>().CheckAloneAsync(operation, input, scope.IsAdmin, cancellationToken);
+            await scope.Get<StartChecks>().CheckAloneAsync(operation, input, scope.IsAdmin, cancellationToken);
             await CheckLossesAsync(admission, scope);
         }
 
@@ -100,7 +100,7 @@ internal sealed class ApplyCourse(
         return RunInputReader.Read(operation, declared, JsonSerializer.SerializeToNode(part.Inputs));
     }
 
-    private async Task WaitForTurnAsync(string run, Operation operation, RunInput input, CancellationToken token)
+    private async Task WaitUntilAllowedAsync(string run, Operation operation, RunInput input, CancellationToken token)
     {
         var work = await active.ReadAsync(input.Cluster, token);
         var nodes = await operation.NodesAsync(new(services, input, token));
@@ -117,8 +117,8 @@ internal sealed class ApplyCourse(
         var rest = await new ApplyPlanner(scope, scope.Input.Text(ApplyOperation.Spec)).PlanAsync();
 
         // The earlier parts may have put new replicas on nodes that leave.
-        var losses = rest.Plan.Losses.Where(loss => !rest.Identities.IsScratchSince(loss, scope.Began));
-        rest = rest with { Plan = rest.Plan with { Losses = [.. losses] } };
+        var losses = rest.Plan.LossItems.Where(loss => !(loss.ScratchSince?.ToUniversalTime() >= scope.Began.UtcDateTime));
+        rest = rest with { Plan = rest.Plan with { LossItems = [.. losses] } };
         if (admission.Unaccepted(rest) is not [_, ..] faults)
             return;
         if (rest.Plan.Unreached is [var silent, ..])

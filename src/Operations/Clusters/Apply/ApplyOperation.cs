@@ -1,14 +1,14 @@
 using Masterplan.Activities.Apply;
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Apply;
-using Masterplan.Host.Clusters.Bootstrap;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Plans;
+using Masterplan.Activities.Reservations;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Apply;
+using Masterplan.Operations.Clusters.Bootstrap;
+using Masterplan.Operations.Plans;
 
 [assembly: Operation(typeof(ApplyOperation))]
 
-namespace Masterplan.Host.Clusters.Apply;
+namespace Masterplan.Operations.Clusters.Apply;
 
 /// <summary>Runs other operations as its children, which are called its parts.</summary>
 internal sealed class ApplyOperation : Operation, IOwnPreview

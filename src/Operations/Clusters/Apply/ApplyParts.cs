@@ -1,17 +1,17 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Bootstrap;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Bootstrap;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Execution;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Apply;
+namespace Masterplan.Operations.Clusters.Apply;
 
 /// <summary>A part has its own locks, changes and goal. People see and steer it through its apply.</summary>
-internal sealed class ApplyParts(IServiceProvider services, IWorkflowInstances instances, ClaimBook claims)
+internal sealed class ApplyParts(IServiceProvider services, IWorkflowInstances instances, ReservationBook reservations)
     : IWorkflowCancellationHandler
 {
     public async Task<bool> IsPartAsync(WorkflowInstance run, CancellationToken cancellationToken) =>
@@ -49,11 +49,11 @@ internal sealed class ApplyParts(IServiceProvider services, IWorkflowInstances i
     {
         if (instance is not { ParentInstanceId: null, CorrelationId: { } cluster })
             return;
-        if (!instance.Does(Duties.ConfigureCluster) || UnappliedSpec.Find(claims, cluster) is null)
+        if (!instance.Does(Duties.ConfigureCluster) || UnappliedSpec.Find(reservations, cluster) is null)
             return;
 
         var input = RunInput.Of(await instances.GetAsync(instance.Id, cancellationToken));
         if (!SpecText.IsBlank(input.Text(BootstrapOperation.Spec)))
-            UnappliedSpec.Forget(claims, cluster);
+            UnappliedSpec.Forget(reservations, cluster);
     }
 }

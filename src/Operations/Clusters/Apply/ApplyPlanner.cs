@@ -1,21 +1,20 @@
-using Masterplan.Activities.Claims;
-using Masterplan.Activities.Drains;
 using Masterplan.Activities.Lifecycle.Planning;
 using Masterplan.Activities.Plans;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Bootstrap;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Plans;
-using Masterplan.Host.Clusters.Steering;
-using Masterplan.Host.Clusters.Upgrades;
-using Masterplan.Host.Clusters.Workers;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Bootstrap;
+using Masterplan.Operations.Clusters.Upgrades;
+using Masterplan.Operations.Clusters.Workers;
+using Masterplan.Operations.Plans;
+using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Apply;
+namespace Masterplan.Operations.Clusters.Apply;
 
 /// <summary>The runs that make a cluster equal to a spec, in their order, and one plan of them all.</summary>
 internal sealed record ApplyPlan(IReadOnlyList<ApplyRun> Runs, BootstrapPreview Plan)
@@ -32,10 +31,8 @@ internal sealed record ApplyPlan(IReadOnlyList<ApplyRun> Runs, BootstrapPreview 
     [JsonIgnore]
     public DateTimeOffset? ClusterCreatedAt { get; init; }
 
-    internal LossIdentities Identities { get; init; } = new();
-
     public IEnumerable<string> LossesBeyond(IReadOnlyList<string> accepted) =>
-        Plan.Losses.ExceptBy(accepted, Identities.Of);
+        LossConsent.Of(accepted).Uncovered(Plan.LossItems).Select(loss => loss.Text);
 }
 
 /// <summary>The inputs are the body of <c>POST /workflows/WORKFLOW</c>.</summary>
@@ -44,7 +41,6 @@ internal sealed record ApplyRun(string Workflow, string Title, Dictionary<string
 /// <summary>Checks every run before the first one starts, so that a bad file removes nothing.</summary>
 internal sealed class ApplyPlanner(OperationScope scope, string spec)
 {
-    private LossIdentities _identities = new();
 
     private string Subject => $"The spec of cluster '{scope.Cluster}'";
 
@@ -71,7 +67,6 @@ internal sealed class ApplyPlanner(OperationScope scope, string spec)
         var known = await scope.FindAsync();
         return new(steps.ConvertAll(step => new ApplyRun(step.Operation.Id, step.Title, step.Input.ToRequest())), plan)
         {
-            Identities = _identities,
             Replaces = replaced?.Run,
             ClusterCreatedAt = known?.CreatedAt,
             IsUnchanged = known is not null && await IsUnchangedAsync(plan, known, last.Input),
@@ -145,7 +140,7 @@ internal sealed class ApplyPlanner(OperationScope scope, string spec)
     {
         if (PlanText.Differs(plan) || plan is not { Losses: [], Obstacles: [], Unreached: [], NotPreviewed: [] })
             return false;
-        if (UnappliedSpec.Find(scope.Get<ClaimBook>(), scope.Cluster) is not null)
+        if (UnappliedSpec.Find(scope.Get<ReservationBook>(), scope.Cluster) is not null)
             return false;
 
         var next = SpecRevision.Revise(known, scope.Cluster, BootstrapOperation.RequestOf(file));
@@ -164,14 +159,13 @@ internal sealed class ApplyPlanner(OperationScope scope, string spec)
         {
             // A removal after other runs would be judged without the workers that those add.
             if (step.Operation is not WorkerRemoveOperation || step == steps[0])
-                await scope.Get<ClusterRuns>().CheckAloneAsync(step.Operation, step.Input, scope.IsAdmin, Token);
+                await scope.Get<StartChecks>().CheckAloneAsync(step.Operation, step.Input, scope.IsAdmin, Token);
         }
 
         var isOneRun = steps.Count == 1;
         var before = isOneRun ? after : await scope.PlanAsync();
         var footprint = isOneRun ? steps[0].Operation.Footprint : Footprint.Routine;
         var preview = await Preview.OfAsync(scope.Services, before, footprint, Token);
-        _identities = preview.Part<LossIdentities>();
         var walk = preview.Part<ApplyWalk>();
         walk.Left = new(steps);
 

@@ -1,6 +1,6 @@
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
 
-namespace Masterplan.Host.Clusters.Apply;
+namespace Masterplan.Operations.Clusters.Apply;
 
 /// <summary>The spec that a request asks for, and the saved plan that limits it.</summary>
 internal sealed record ApplyRequest(string Spec, ReviewedPlan? Reviewed)

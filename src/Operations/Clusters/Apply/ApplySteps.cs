@@ -1,11 +1,11 @@
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Bootstrap;
-using Masterplan.Host.Clusters.Masters;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Upgrades;
-using Masterplan.Host.Clusters.Workers;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Bootstrap;
+using Masterplan.Operations.Clusters.Masters;
+using Masterplan.Operations.Clusters.Upgrades;
+using Masterplan.Operations.Clusters.Workers;
 
-namespace Masterplan.Host.Clusters.Apply;
+namespace Masterplan.Operations.Clusters.Apply;
 
 /// <summary>One run of an apply, and the cluster after it.</summary>
 internal sealed record ApplyStep(Operation Operation, RunInput Input, string Title, ClusterSpec After);

@@ -3,7 +3,7 @@ using System.Text.Encodings.Web;
 using Masterplan.Activities.Steps;
 using Microsoft.AspNetCore.DataProtection;
 
-namespace Masterplan.Host.Clusters.Apply;
+namespace Masterplan.Operations.Clusters.Apply;
 
 /// <summary>
 /// Writes and reads saved plans. People read the lines, and the host reads the seal.

@@ -1,6 +1,6 @@
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
 
-namespace Masterplan.Host.Clusters.Apply;
+namespace Masterplan.Operations.Clusters.Apply;
 
 /// <summary>
 /// The command starts its run right after it has shown the plan. That start need not read all nodes again.

@@ -1,9 +1,10 @@
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle.Planning;
-using Masterplan.Host.Clusters.Plans;
-using Masterplan.Host.Setup;
+using Masterplan.Activities.Records;
+using Masterplan.Operations.Plans;
+using Masterplan.Operations.Setup;
 
-namespace Masterplan.Host.Clusters.Apply;
+namespace Masterplan.Operations.Clusters.Apply;
 
 /// <summary>What a saved plan allows. Less is fine, so the same file can complete an interrupted apply.</summary>
 internal sealed record ReviewedPlan(
@@ -19,8 +20,7 @@ internal sealed record ReviewedPlan(
     public static ReviewedPlan Of(string spec, ApplyPlan plan)
     {
         var preview = plan.Plan;
-        var losses = preview.Losses.Select(plan.Identities.Of).ToList();
-        return new(preview.Cluster, preview.Cloud, plan.ClusterCreatedAt, spec, losses, WorkOf(plan));
+        return new(preview.Cluster, preview.Cloud, plan.ClusterCreatedAt, spec, preview.LossIds, WorkOf(plan));
     }
 
     public void Check(ApplyPlan now)
@@ -65,7 +65,8 @@ internal sealed record ReviewedPlan(
     /// <summary>Pods and Jobs come and go, so drains count by their nodes, and by their effects on workloads.</summary>
     private static IEnumerable<string> WorkOf(PlannedStep step)
     {
-        if (step.Data is { DependsOnTheMoment: true } or { FreesVolumes: true })
+        // The changed fields stand for the changes of the records, which the plans of earlier releases do not list.
+        if (step.Data is { DependsOnTheMoment: true } or { FreesVolumes: true } or { Verb: Verbs.Store })
             return [];
 
         return step.Fields.Select(field => $"{step.What}: {field}").DefaultIfEmpty(step.What);

@@ -1,11 +1,11 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Activities.Reservations;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Runs.Reservations;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Apply;
+namespace Masterplan.Operations.Clusters.Apply;
 
 /// <summary>A suspended apply that a request replaces, and the part in which it has stopped.</summary>
 internal sealed record SuspendedApply(string Run, WorkflowInstance? Part)

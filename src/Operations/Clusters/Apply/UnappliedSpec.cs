@@ -1,18 +1,18 @@
 using Masterplan.Activities.Records;
 
-namespace Masterplan.Host.Clusters.Apply;
+namespace Masterplan.Operations.Clusters.Apply;
 
 /// <summary>An apply that has begun and not succeeded, with the titles of its unfinished parts.</summary>
 internal sealed record UnappliedSpec(string Run, IReadOnlyList<string> Left)
 {
-    private const string Kind = ClaimKinds.Apply;
+    private const string Kind = ReservationKinds.Apply;
 
-    public static UnappliedSpec? Find(ClaimBook claims, string cluster) =>
-        claims.Find<UnappliedSpec>(new(cluster, Kind));
+    public static UnappliedSpec? Find(ReservationBook reservations, string cluster) =>
+        reservations.Find<UnappliedSpec>(new(cluster, Kind));
 
-    public static void Forget(ClaimBook claims, string cluster) => claims.Delete(new(cluster, Kind));
+    public static void Forget(ReservationBook reservations, string cluster) => reservations.Delete(new(cluster, Kind));
 
-    public void Save(ClaimBook claims, string cluster) => claims.Save(new(cluster, Kind), this);
+    public void Save(ReservationBook reservations, string cluster) => reservations.Save(new(cluster, Kind), this);
 
     public string Describe()
     {

@@ -1,22 +1,23 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 using Masterplan.Exoscale.Instances;
 using Masterplan.Exoscale.InstanceTypes;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Steering;
-using Masterplan.Host.Clusters.Workers;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Workers;
+using Masterplan.Operations.Runs.Reservations;
+using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Autoscaling;
+namespace Masterplan.Operations.Clusters.Autoscaling;
 
 /// <summary>What a cluster's autoscaler may see and change: its worker pools with limits. Every change is a run.</summary>
 internal sealed class AutoscaledPools(
-    ClusterRegistry registry, ResourceLedger ledger, ClusterRuns runs, ActiveRuns active, IWorkflowInstances instances, IClouds clouds,
+    ClusterRegistry registry, ResourceLedger ledger, RunStarting starting, ActiveRuns active, IWorkflowInstances instances, IClouds clouds,
     AuditLog audit)
 {
     public Task<ClusterPlan> PlanAsync(string cluster, CancellationToken cancellationToken) =>
@@ -47,11 +48,12 @@ internal sealed class AutoscaledPools(
     public async Task<IReadOnlyList<(string Node, string ProviderId, InstanceState State)>> InstancesAsync(
         AutoscaledPool pool, CancellationToken cancellationToken)
     {
-        var found = await clouds.Zone(pool.Plan.Spec.Zone).Instances.ListAsync(cancellationToken: cancellationToken);
+        var held = await HeldAsync(pool.Plan, cancellationToken);
+        var found = await CloudLists.InstancesAsync(clouds.Zone(pool.Plan.Spec.Zone), held, cancellationToken);
         var states = found.ToDictionary(instance => instance.Id.ToString(), instance => instance.State);
         return
         [
-            .. from entry in await HeldAsync(pool.Plan, cancellationToken)
+            .. from entry in held
                where pool.Nodes.Contains(entry.Name) && states.ContainsKey(entry.ResourceId!)
                let state = pool.Leaving.Contains(entry.Name) ? InstanceState.Destroying : states[entry.ResourceId!]
                select (entry.Name, ClusterPlan.ProviderId(entry.ResourceId!), state),
@@ -115,14 +117,10 @@ internal sealed class AutoscaledPools(
         var input = RunInput.Of(cluster, more);
         // A lost master is a warning in these runs. Suspended, they would stop all scaling.
         input.Values["Unattended"] = true;
+        var autoscaler = new Requester.Automation($"cluster-autoscaler of {cluster}", what) { Reason = what };
         // Two equal requests at the same time want one run.
-        if (await runs.SameAsync(definitionId, input, cancellationToken) is not null)
-            return;
-        await runs.CheckAsync(definitionId, input, isAdmin: false, cancellationToken);
-        var start = new StartRequest(definitionId) { Input = input.Values };
-        await audit.AroundStartAsync(
-            $"cluster-autoscaler of {cluster}", what, cluster,
-            () => runs.StartAsync(start, isAdmin: false, cancellationToken), reason: what);
+        var request = new RunRequest(new(definitionId) { Input = input.Values }) { Rejoins = true };
+        await starting.StartAsync(autoscaler, request, cancellationToken);
     }
 }
 

@@ -1,9 +1,9 @@
 using Masterplan.Activities.Backups;
 using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Backups;
+namespace Masterplan.Operations.Clusters.Backups;
 
 /// <summary>A cluster's backups with their reasons, which follow from the runs that took them.</summary>
 internal sealed class BackupHistory(EtcdBackups backups, IWorkflowInstances instances)

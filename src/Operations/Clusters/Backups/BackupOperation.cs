@@ -1,13 +1,13 @@
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Backups;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Activities.Reservations;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Backups;
 
 [assembly: Operation(typeof(BackupOperation))]
 
-namespace Masterplan.Host.Clusters.Backups;
+namespace Masterplan.Operations.Clusters.Backups;
 
 internal sealed class BackupOperation : Operation
 {

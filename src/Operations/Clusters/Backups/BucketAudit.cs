@@ -1,10 +1,10 @@
 using Masterplan.Activities.Backups;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Setup;
 
-namespace Masterplan.Host.Clusters.Backups;
+namespace Masterplan.Operations.Clusters.Backups;
 
 /// <summary>Checks the audit log, also against the buckets of all clusters. A bucket that fails is named, and is no fault.</summary>
 internal sealed class BucketAudit(IServiceProvider services, CancellationToken token)

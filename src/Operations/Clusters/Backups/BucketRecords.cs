@@ -1,12 +1,12 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Execution;
 
-namespace Masterplan.Host.Clusters.Backups;
+namespace Masterplan.Operations.Clusters.Backups;
 
 /// <summary>
 /// Settles the cluster's records in the cloud and the bucket when a run ends, so that no workflow can lack it.

@@ -1,15 +1,15 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Backups;
-using Masterplan.Host.Clusters.Goals;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Activities.Reservations;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Backups;
+using Masterplan.Operations.Runs.Goals;
 
 [assembly: Operation(typeof(CompactionOperation))]
 
-namespace Masterplan.Host.Clusters.Backups;
+namespace Masterplan.Operations.Clusters.Backups;
 
 internal sealed class CompactionOperation : Operation
 {

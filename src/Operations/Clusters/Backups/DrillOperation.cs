@@ -1,14 +1,14 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Drills;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Backups;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Setup;
+using Masterplan.Activities.Reservations;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Backups;
+using Masterplan.Operations.Setup;
 
 [assembly: Operation(typeof(DrillOperation))]
 
-namespace Masterplan.Host.Clusters.Backups;
+namespace Masterplan.Operations.Clusters.Backups;
 
 internal sealed class DrillOperation : ReportingOperation
 {

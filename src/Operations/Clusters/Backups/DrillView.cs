@@ -1,7 +1,7 @@
 using Masterplan.Activities.Drills;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 
-namespace Masterplan.Host.Clusters.Backups;
+namespace Masterplan.Operations.Clusters.Backups;
 
 /// <summary>The last drill that passed, and the last drill if it failed. Each is null if there is none.</summary>
 internal sealed record DrillView(DrillReport? Proven, DrillReport? Failed)

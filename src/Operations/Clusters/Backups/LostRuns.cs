@@ -5,24 +5,24 @@ using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Records;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Backups;
+namespace Masterplan.Operations.Clusters.Backups;
 
 /// <summary>A run that was lost with its database has neither reached its goal nor cleaned up.</summary>
-internal sealed class LostRuns(ClaimBook claims, IWorkflowInstances instances)
+internal sealed class LostRuns(ReservationBook reservations, IWorkflowInstances instances)
 {
     public const string Key = "lost-run";
 
     public const string Cause = "A run on another copy of the records may have stopped halfway.";
 
-    public void Note(string cluster) => claims.Save(KeyOf(cluster), Cause);
+    public void Note(string cluster) => reservations.Save(KeyOf(cluster), Cause);
 
     /// <summary>A bootstrap has brought the cluster to its spec.</summary>
-    public void Forget(string cluster) => claims.Delete(KeyOf(cluster));
+    public void Forget(string cluster) => reservations.Delete(KeyOf(cluster));
 
     public async Task<IEnumerable<Condition>> FindAsync(ClusterSnapshot snapshot, CancellationToken token)
     {
         var cluster = snapshot.Cluster;
-        if ((await FindCordonAsync(snapshot, token) ?? claims.Find<string>(KeyOf(cluster))) is not { } cause)
+        if ((await FindCordonAsync(snapshot, token) ?? reservations.Find<string>(KeyOf(cluster))) is not { } cause)
             return [];
 
         const string Effect = "brings the cluster to its spec, and cleans up. Then repeat that run's command";
@@ -33,7 +33,7 @@ internal sealed class LostRuns(ClaimBook claims, IWorkflowInstances instances)
         return [lost.Fails("A run was lost", cause).AdviseCommand($"bootstrap {cluster}", Effect)];
     }
 
-    private static ClaimKey KeyOf(string cluster) => new(cluster, ClaimKinds.LostRun);
+    private static ReservationKey KeyOf(string cluster) => new(cluster, ReservationKinds.LostRun);
 
     /// <summary>The records look settled if a backup was taken while the run was waiting.</summary>
     private async Task<string?> FindCordonAsync(ClusterSnapshot snapshot, CancellationToken token)

@@ -1,16 +1,19 @@
 using Masterplan.Activities.Backups;
 using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Hooks;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Recovery;
+using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Runs.Reservations;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Runs;
 using Microsoft.EntityFrameworkCore;
 
-namespace Masterplan.Host.Clusters.Backups;
+namespace Masterplan.Operations.Clusters.Backups;
 
 /// <summary>The backup is empty if there was none to fetch.</summary>
 internal sealed record FetchedBackup(string Backup, bool IsNew)
@@ -67,6 +70,7 @@ internal sealed class RecordsFetch(OperationScope scope)
         await FromClusterAsync(isAsked: url is "" or OnlyCluster);
         if (!_isUpdated)
             await CancelOvertakenRunsAsync();
+        await RetryOwedHooksAsync();
 
         return new(backup, isNew)
         {
@@ -213,16 +217,44 @@ internal sealed class RecordsFetch(OperationScope scope)
     /// <summary>If the other copy has torn the cluster down, no mark shows any more that it was ahead.</summary>
     private async Task CancelOvertakenRunsAsync()
     {
-        var instances = scope.Get<IWorkflowInstances>();
         foreach (var run in await RootRunsAsync())
         {
-            var incidents = await instances.IncidentsAsync(run, cancellationToken: _token);
-            if (incidents.Any(incident => incident.ExceptionType == typeof(OldRecordsException).FullName))
+            if (await IsOvertakenAsync(run))
                 await CancelAsync(run);
         }
     }
 
-    /// <summary>A user's run may hold no claim yet, while the other copy has taken it to its end.</summary>
+    private async Task RetryOwedHooksAsync()
+    {
+        foreach (var run in await OwedHooksAsync())
+        {
+            if (await IsOvertakenAsync(run))
+                await scope.Get<IRunRetries>().RetryByItselfAsync(run, "The cluster's records were fetched.");
+        }
+    }
+
+    private async Task<bool> IsOvertakenAsync(string run)
+    {
+        var incidents = await scope.Get<IWorkflowInstances>().IncidentsAsync(run, cancellationToken: _token);
+        return incidents.Any(incident => incident.ExceptionType == typeof(OldRecordsException).FullName);
+    }
+
+    /// <summary>The runs that start the hooks after a turn. A cancel would give these hooks up, which only a person may do.</summary>
+    private async Task<List<string>> OwedHooksAsync()
+    {
+        var instances = scope.Get<IWorkflowInstances>();
+        var filter = new InstanceFilter { CorrelationId = scope.Cluster, Status = WorkflowStatus.Running, Take = int.MaxValue };
+        var owed = new List<string>();
+        foreach (var run in (await instances.ListAsync(filter, _token)).Items.Where(run => run.DefinitionId == RunDetachedHooks.Workflow))
+        {
+            if (RunDetail.Input(await instances.GetAsync(run.Id, _token), "Phase") == HookPhase.After)
+                owed.Add(run.Id);
+        }
+
+        return owed;
+    }
+
+    /// <summary>A user's run may hold no reservation yet, while the other copy has taken it to its end.</summary>
     private async Task<List<string>> RootRunsAsync()
     {
         var runs = await scope.Get<ActiveRuns>().ListAsync(scope.Cluster, _token);
@@ -233,7 +265,7 @@ internal sealed class RecordsFetch(OperationScope scope)
         var roots = runs.Where(run => !ClusterWorkflows.IsPart(run, runs))
             .Concat(worked)
             .Concat(started.Items.Where(run => run.IsRoot && UsersRuns.Includes(run)));
-        return [.. roots.Select(run => run.Id).Distinct()];
+        return [.. roots.Select(run => run.Id).Except(await OwedHooksAsync())];
     }
 
     private async Task CancelAsync(string run)

@@ -1,18 +1,18 @@
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Backups;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Goals;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Backups;
+using Masterplan.Operations.Runs.Goals;
+using Masterplan.Operations.Runs.Reservations;
 
 [assembly: Operation(typeof(RestoreOperation))]
 
-namespace Masterplan.Host.Clusters.Backups;
+namespace Masterplan.Operations.Clusters.Backups;
 
 internal sealed class RestoreOperation : Operation
 {
@@ -73,7 +73,7 @@ internal sealed class RestoreOperation : Operation
     public override IReadOnlyList<Goal> GoalsOf(OperationScope scope) =>
         [LiveGoals.Joined(plan => plan.Masters)];
 
-    public override async Task<IReadOnlyList<string>> LossesAsync(OperationScope scope)
+    public override async Task<IReadOnlyList<Loss>> LossesAsync(OperationScope scope)
     {
         var token = scope.CancellationToken;
         var backup = await scope.Get<BackupHistory>().FindAsync(scope.Cluster, scope.Input.Text(Backup), token);
@@ -83,9 +83,10 @@ internal sealed class RestoreOperation : Operation
 
         var cancels = await scope.Get<ActiveRuns>().CancelledByAsync(Id, scope.Cluster, token);
 
-        var loss = $"Cluster '{scope.Cluster}' returns to backup {described}. Later changes are lost.";
+        var text = $"Cluster '{scope.Cluster}' returns to backup {described}. Later changes are lost.";
         var volumes = await ClaimedVolumes.LostSinceAsync(await scope.OfClusterAsync(), backup);
-        return [loss, .. volumes, .. cancels, .. unreadable, .. Interruptions, .. await RepeatedAsync(scope, backup)];
+        string[] remarks = [.. volumes, .. cancels, .. unreadable, .. Interruptions, .. await RepeatedAsync(scope, backup)];
+        return [EtcdLosses.Since(scope.Cluster, backup.Id) with { Text = text }, .. remarks.Select(Loss.Remark)];
     }
 
     public override string? ClosingText(RunSummary summary)

@@ -1,15 +1,16 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 using Masterplan.Activities.Undeletion;
-using Masterplan.Host.Clusters.Backups;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Backups;
 
 [assembly: Operation(typeof(UndeleteOperation))]
 
-namespace Masterplan.Host.Clusters.Backups;
+namespace Masterplan.Operations.Clusters.Backups;
 
 internal sealed class UndeleteOperation : Operation
 {
@@ -105,8 +106,8 @@ internal sealed class UndeleteOperation : Operation
             + $"Users of '{input.Cluster}' can read them, and the workloads start with them.";
     }
 
-    public override Task<IReadOnlyList<string>> LossesAsync(OperationScope scope) =>
-        Task.FromResult<IReadOnlyList<string>>(StartNotice(scope.Input) is { } notice ? [notice] : []);
+    public override Task<IReadOnlyList<Loss>> LossesAsync(OperationScope scope) =>
+        Task.FromResult<IReadOnlyList<Loss>>(StartNotice(scope.Input) is { } notice ? [Loss.Remark(notice)] : []);
 
     public override async Task CheckAsync(OperationScope scope)
     {

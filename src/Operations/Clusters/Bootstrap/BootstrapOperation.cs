@@ -1,22 +1,22 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Hooks;
 using Masterplan.Activities.Lifecycle.Planning;
 using Masterplan.Activities.Nodes.Ignition;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Upgrades;
 using Masterplan.Activities.Upgrades.Patches;
-using Masterplan.Host.Clusters.Bootstrap;
-using Masterplan.Host.Clusters.Goals;
-using Masterplan.Host.Clusters.Health;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Triggers;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Bootstrap;
+using Masterplan.Operations.Clusters.Health;
+using Masterplan.Operations.Runs.Goals;
+using Masterplan.Operations.Setup;
+using Masterplan.Operations.Triggers;
 
 [assembly: Operation(typeof(BootstrapOperation))]
 
-namespace Masterplan.Host.Clusters.Bootstrap;
+namespace Masterplan.Operations.Clusters.Bootstrap;
 
 internal sealed class BootstrapOperation : Operation
 {
@@ -94,7 +94,7 @@ internal sealed class BootstrapOperation : Operation
         if (known is null)
             await UnrecordedCluster.RefuseAsync(scope.Get<IClouds>(), plan, scope.CancellationToken);
 
-        EmulationFlags.Check(spec, known, scope.Get<UpgradeClaims>());
+        EmulationFlags.Check(spec, known, scope.Get<UpgradeRecords>());
         var current = known?.ReadSpec().LastKnown;
         scope.Get<HealthRequests>().Check(spec, current);
         await scope.Get<ITriggerStarter>().CheckAsync(spec, current, scope.CancellationToken);

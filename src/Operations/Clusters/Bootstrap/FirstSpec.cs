@@ -1,7 +1,7 @@
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Host.Clusters.Bootstrap;
+namespace Masterplan.Operations.Clusters.Bootstrap;
 
 /// <summary>The commented spec that <c>init</c> writes, and that the console offers for a new cluster.</summary>
 internal sealed record FirstSpec(string Name)

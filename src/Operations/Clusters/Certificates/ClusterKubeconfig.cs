@@ -4,10 +4,10 @@ using Masterplan.Activities.Pki;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Access;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Setup;
 
-namespace Masterplan.Host.Clusters.Certificates;
+namespace Masterplan.Operations.Clusters.Certificates;
 
 internal sealed partial class ClusterKubeconfig(
     ClusterRegistry registry,

@@ -1,14 +1,14 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Certificates;
-using Masterplan.Host.Clusters.Goals;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Activities.Reservations;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Certificates;
+using Masterplan.Operations.Runs.Goals;
 
 [assembly: Operation(typeof(KeyRotationOperation))]
 
-namespace Masterplan.Host.Clusters.Certificates;
+namespace Masterplan.Operations.Clusters.Certificates;
 
 internal sealed class KeyRotationOperation : Operation
 {

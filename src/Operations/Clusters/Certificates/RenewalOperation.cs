@@ -1,17 +1,17 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Pki;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Certificates;
-using Masterplan.Host.Clusters.Goals;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Activities.Reservations;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Certificates;
+using Masterplan.Operations.Runs.Goals;
 using Masterplan.Rehearsal.Latencies;
 
 [assembly: Operation(typeof(RenewalOperation))]
 
-namespace Masterplan.Host.Clusters.Certificates;
+namespace Masterplan.Operations.Clusters.Certificates;
 
 internal sealed class RenewalOperation : Operation
 {

@@ -1,14 +1,15 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Rotation;
-using Masterplan.Host.Clusters.Certificates;
-using Masterplan.Host.Clusters.Goals;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Activities.Scopes;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Certificates;
+using Masterplan.Operations.Runs.Goals;
 
 [assembly: Operation(typeof(RotationOperation))]
 
-namespace Masterplan.Host.Clusters.Certificates;
+namespace Masterplan.Operations.Clusters.Certificates;
 
 internal sealed class RotationOperation : Operation
 {
@@ -60,7 +61,7 @@ internal sealed class RotationOperation : Operation
             await CheckSuccessor.CheckAsync(cluster, leak);
     }
 
-    public override async Task<IReadOnlyList<string>> LossesAsync(OperationScope scope)
+    public override async Task<IReadOnlyList<Loss>> LossesAsync(OperationScope scope)
     {
         if (!DropsOldKeys(scope))
             return [];
@@ -68,7 +69,8 @@ internal sealed class RotationOperation : Operation
         var cluster = await scope.OfClusterAsync();
         var rotation = scope.Input.Flag(Complete) ? cluster.Secrets.FindRotation(scope.Cluster) : null;
         var users = await new OldCredentials(cluster, rotation).ListAsync(api: null);
-        return ["Kubeconfigs, tokens and the SSH key from before the rotation stop working.", .. users];
+        const string Text = "Kubeconfigs, tokens and the SSH key from before the rotation stop working.";
+        return [new(LossKind.Credentials, scope.Cluster, Text), .. users.Select(Loss.Remark)];
     }
 
     private static Task<string?> MissedAsync(OperationScope scope)

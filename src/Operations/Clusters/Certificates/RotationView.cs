@@ -1,6 +1,6 @@
 using Masterplan.Activities.Records;
 
-namespace Masterplan.Host.Clusters.Certificates;
+namespace Masterplan.Operations.Clusters.Certificates;
 
 /// <summary>An unfinished rotation. docs/tasks/certificates.md lists the stages.</summary>
 internal sealed record RotationView(string Stage, string Text, IReadOnlyList<string> OldCredentials)

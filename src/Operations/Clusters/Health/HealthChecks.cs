@@ -10,7 +10,7 @@ using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Execution;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Health;
+namespace Masterplan.Operations.Clusters.Health;
 
 internal sealed class HealthRequests : IHealthRequests, IDisposable
 {

@@ -1,12 +1,12 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Health;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runs;
+using Masterplan.Activities.Reservations;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Health;
+using Masterplan.Operations.Runs;
 
 [assembly: Operation(typeof(HealthOperation))]
 
-namespace Masterplan.Host.Clusters.Health;
+namespace Masterplan.Operations.Clusters.Health;
 
 internal sealed class HealthOperation : Operation
 {

@@ -1,10 +1,10 @@
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Certificates;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Certificates;
 
-namespace Masterplan.Host.Clusters.Leaving;
+namespace Masterplan.Operations.Clusters.Leaving;
 
 /// <summary>A backup with everything that its owner needs without Masterplan. Its README.md describes the files.</summary>
 internal sealed record BackupArchive(EtcdBackup Backup, OwnersKeys Keys, TarFile Tar)

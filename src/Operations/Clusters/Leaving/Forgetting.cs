@@ -2,14 +2,14 @@ using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Runs.Reservations;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Leaving;
+namespace Masterplan.Operations.Clusters.Leaving;
 
 /// <summary>Each item is a sentence.</summary>
 internal sealed record ForgetPlan(string Cluster, IReadOnlyList<string> Stops, IReadOnlyList<string> Notes);
@@ -68,8 +68,8 @@ internal sealed class Forgetting(OperationScope scope)
         var filter = new InstanceFilter { CorrelationId = Cluster, Status = WorkflowStatus.Running, Ascending = true, Take = 1 };
         var own = await scope.Get<IWorkflowInstances>().ListAsync(filter, Token);
         var working = await scope.Get<UsersRuns>().WorkingOnAsync(Cluster, Token);
-        var claiming = await scope.Get<UsersRuns>().ListAsync(Cluster, Token);
-        return own.Items.Concat(working).Concat(claiming).FirstOrDefault();
+        var reservationing = await scope.Get<UsersRuns>().ListAsync(Cluster, Token);
+        return own.Items.Concat(working).Concat(reservationing).FirstOrDefault();
     }
 
     private IEnumerable<string> StopsOf(ClusterPlan plan)

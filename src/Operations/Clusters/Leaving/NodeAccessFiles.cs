@@ -2,7 +2,7 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Host.Clusters.Leaving;
+namespace Masterplan.Operations.Clusters.Leaving;
 
 /// <summary>The files with which the owner finds the nodes, and logs in to them. Nodes without a machine are left out.</summary>
 internal sealed class NodeAccessFiles(ClusterPlan plan, IReadOnlyList<LedgerEntry> held, IReadOnlyList<NodeRow> rows)

@@ -2,7 +2,7 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
 using Microsoft.EntityFrameworkCore;
 
-namespace Masterplan.Host.Clusters.Leaving;
+namespace Masterplan.Operations.Clusters.Leaving;
 
 /// <summary>The keys without which nobody can look after a cluster, or read the Secrets in its backups.</summary>
 internal sealed record OwnersKeys(RootKeys Roots, IReadOnlyList<EncryptionKey> Encryption)

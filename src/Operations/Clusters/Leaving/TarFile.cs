@@ -1,4 +1,4 @@
-namespace Masterplan.Host.Clusters.Leaving;
+namespace Masterplan.Operations.Clusters.Leaving;
 
 /// <summary>The parts are read while they are written. The size is in bytes.</summary>
 internal sealed record TarMember(string Name, long Size, string Sha256, IEnumerable<byte[]> Parts)

@@ -1,21 +1,22 @@
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.LoadBalancers;
+namespace Masterplan.Operations.Clusters.LoadBalancers;
 
 /// <summary>Starts the workflow 'load-balancers' for clusters whose Services of type LoadBalancer have changed.</summary>
 internal sealed class ServiceWatch(
     ClusterRegistry registry,
     ResourceLedger ledger,
     IKubernetesClients kubernetes,
-    IWorkflowRuntime runtime,
+    RunStarting starting,
     TimeProvider clock)
     : BackgroundService
 {
-    public const string DefinitionId = "load-balancers";
+    private const string DefinitionId = WorkflowIds.LoadBalancers;
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
 
     /// <summary>After this time, a run for the same differences is repeated. A quota may have been raised.</summary>
@@ -34,7 +35,7 @@ internal sealed class ServiceWatch(
                 if (work.Length == 0 || WasBegunRecently(cluster.Name, work))
                     continue;
 
-                await runtime.StartAsync(RequestFor(cluster.Name), cancellationToken);
+                await starting.StartAsync(Requester.Masterplan, new RunRequest(RequestFor(cluster.Name)), cancellationToken);
                 _begun[cluster.Name] = (work, clock.GetUtcNow());
             }
             catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, cancellationToken))

@@ -1,13 +1,14 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Goals;
-using Masterplan.Host.Clusters.Masters;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Masters;
+using Masterplan.Operations.Runs.Goals;
 
 [assembly: Operation(typeof(MasterRemoveOperation))]
 
-namespace Masterplan.Host.Clusters.Masters;
+namespace Masterplan.Operations.Clusters.Masters;
 
 internal sealed class MasterRemoveOperation : Operation
 {
@@ -34,7 +35,7 @@ internal sealed class MasterRemoveOperation : Operation
 
     public override Consent Consent => Consent.Losses;
 
-    /// <summary>It claims the list of masters only when it stops the first of them.</summary>
+    /// <summary>It reserves the list of masters only when it stops the first of them.</summary>
     public override Footprint Footprint => Footprint.Routine with
     {
         Keeps = Parts.WorkerCount | Parts.WorkerList | Parts.Drains,
@@ -59,20 +60,20 @@ internal sealed class MasterRemoveOperation : Operation
     public override async Task<IReadOnlyList<string>> LostMachinesAsync(OperationScope scope) =>
         (await RemovalAsync(scope)).Leaving;
 
-    public override async Task<IReadOnlyList<string>> LossesAsync(OperationScope scope)
+    public override async Task<IReadOnlyList<Loss>> LossesAsync(OperationScope scope)
     {
         var (staying, leaving) = await RemovalAsync(scope);
         if (leaving.Count == 0)
             return [];
 
         var names = string.Join(", ", leaving);
-        var machines = $"{names} are drained and deleted with everything on them.";
+        var machines = new Loss(LossKind.Machine, names, $"{names} are drained and deleted with everything on them.");
         if (staying.Count != 1)
-            return [machines, "The cluster then survives the loss of one master instead of two."];
+            return [machines, Loss.Remark("The cluster then survives the loss of one master instead of two.")];
 
         var outage = $"The API is unavailable whenever {staying[0]} restarts, also once in this run. "
             + "If that master is lost, only a backup helps.";
-        return [machines, outage];
+        return [machines, Loss.Remark(outage)];
     }
 
     public override async Task<IReadOnlyList<string>> ChangesAsync(OperationScope scope)

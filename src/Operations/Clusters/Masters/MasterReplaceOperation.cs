@@ -1,14 +1,15 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Goals;
-using Masterplan.Host.Clusters.Masters;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Masters;
+using Masterplan.Operations.Runs.Goals;
 
 [assembly: Operation(typeof(MasterReplaceOperation))]
 
-namespace Masterplan.Host.Clusters.Masters;
+namespace Masterplan.Operations.Clusters.Masters;
 
 internal sealed class MasterReplaceOperation : Operation
 {
@@ -73,13 +74,13 @@ internal sealed class MasterReplaceOperation : Operation
     public override Task<IReadOnlyList<string>> LostMachinesAsync(OperationScope scope) =>
         Task.FromResult<IReadOnlyList<string>>([scope.Input.Text(Node)]);
 
-    public override Task<IReadOnlyList<string>> LossesAsync(OperationScope scope)
+    public override Task<IReadOnlyList<Loss>> LossesAsync(OperationScope scope)
     {
         var node = scope.Input.Text(Node);
-        IReadOnlyList<string> losses =
+        IReadOnlyList<Loss> losses =
         [
-            $"The instance {node} is deleted with its disk and created again. It gets a new address.",
-            "The cluster works with the other masters meanwhile.",
+            new(LossKind.Machine, node, $"The instance {node} is deleted with its disk and created again. It gets a new address."),
+            Loss.Remark("The cluster works with the other masters meanwhile."),
         ];
         return Task.FromResult(losses);
     }

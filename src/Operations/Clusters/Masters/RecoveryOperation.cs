@@ -1,16 +1,17 @@
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Recovery;
+using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Backups;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Masters;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Backups;
+using Masterplan.Operations.Clusters.Masters;
+using Masterplan.Operations.Runs.Reservations;
 
 [assembly: Operation(typeof(RecoveryOperation))]
 
-namespace Masterplan.Host.Clusters.Masters;
+namespace Masterplan.Operations.Clusters.Masters;
 
 internal sealed class RecoveryOperation : Operation
 {
@@ -59,7 +60,7 @@ internal sealed class RecoveryOperation : Operation
     public override async Task<IReadOnlyList<string>> LostMachinesAsync(OperationScope scope) =>
         [.. (await scope.PlanAsync()).Masters.Select(master => master.Name)];
 
-    public override async Task<IReadOnlyList<string>> LossesAsync(OperationScope scope)
+    public override async Task<IReadOnlyList<Loss>> LossesAsync(OperationScope scope)
     {
         var cluster = await scope.OfClusterAsync();
         var damage = await new DamageSurvey(cluster).TakeAsync();
@@ -67,19 +68,24 @@ internal sealed class RecoveryOperation : Operation
             return [];
 
         var expected = damage.AfterStarts();
-        List<string> lines = [.. damage.Lost.Select(master => Describe(master, damage.Masters[master])), Describe(expected)];
+        var losses = damage.Lost.ConvertAll(master => new Loss(LossKind.Machine, master, Describe(master, damage.Masters[master])));
+        var way = expected.Way == RecoveryWay.KeepSurvivor ? EtcdLosses.BeyondSurvivors(scope.Cluster) : Loss.Remark("");
+        losses.Add(way with { Text = Describe(expected) });
+
+        var remarks = new List<string>();
         if (await ChooseNewestData.FindBackupAsync(cluster) is { } backup)
         {
             var condition = expected.Way == RecoveryWay.RestoreBackup ? "The" : "Only if no master has newer data, the";
-            lines.Add($"{condition} cluster returns to backup {BackupHistory.Describe(backup)}, and loses later changes.");
+            var text = $"{condition} cluster returns to backup {BackupHistory.Describe(backup)}, and loses later changes.";
+            losses.Add(EtcdLosses.Since(scope.Cluster, backup.Id) with { Text = text });
             if (expected.Way == RecoveryWay.RestoreBackup)
-                lines.AddRange(await ClaimedVolumes.LostSinceAsync(cluster, backup));
+                remarks.AddRange(await ClaimedVolumes.LostSinceAsync(cluster, backup));
             if (expected.NeedsRestore)
-                lines.Add(RepeatedWork.Rule);
+                remarks.Add(RepeatedWork.Rule);
         }
 
-        var cancels = await scope.Get<ActiveRuns>().CancelledByAsync(Id, scope.Cluster, scope.CancellationToken);
-        return [.. lines, .. cancels];
+        remarks.AddRange(await scope.Get<ActiveRuns>().CancelledByAsync(Id, scope.Cluster, scope.CancellationToken));
+        return [.. losses, .. remarks.Select(Loss.Remark)];
     }
 
     public override IReadOnlyList<Goal> GoalsOf(OperationScope scope) =>

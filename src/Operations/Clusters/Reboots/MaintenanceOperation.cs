@@ -1,18 +1,18 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Reboots;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Goals;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Reboots;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Reboots;
+using Masterplan.Operations.Runs.Goals;
 using Masterplan.Rehearsal.Latencies;
 
 [assembly: Operation(typeof(MaintenanceOperation))]
 
-namespace Masterplan.Host.Clusters.Reboots;
+namespace Masterplan.Operations.Clusters.Reboots;
 
 internal sealed class MaintenanceOperation : Operation
 {

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Runbooks;
 
-namespace Masterplan.Host.Clusters.Runbooks;
+namespace Masterplan.Operations.Clusters.Runbooks;
 
 /// <summary>What a command, Job, HTTP request or 'Get objects' yields in a rehearsal. The step is an id.</summary>
 internal sealed record CannedResult(string Step)

@@ -1,12 +1,12 @@
 using Masterplan.Activities.Runbooks;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Store;
 
-namespace Masterplan.Host.Clusters.Runbooks;
+namespace Masterplan.Operations.Clusters.Runbooks;
 
 /// <summary>Gives steps the canned results of their run, or else those of their workflow. Only a rehearsal gets any.</summary>
 internal sealed class CannedResults(ISharedStore store, HostSetup host) : ICannedPrograms, ICannedResponses, ICannedObjects

@@ -5,12 +5,12 @@ using Masterplan.Activities.Nodes.Commands;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Runbooks;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Runs;
+using Masterplan.Operations.Runs;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Execution;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Runbooks;
+namespace Masterplan.Operations.Clusters.Runbooks;
 
 /// <summary>Stops the commands and Jobs of a cancelled run or body, before its nodes take pods again.</summary>
 internal sealed class ProgramCleanup(IServiceProvider services, ClusterRegistry registry)

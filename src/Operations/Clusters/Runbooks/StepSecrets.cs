@@ -1,10 +1,10 @@
 using Masterplan.Activities.Runbooks;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Authoring;
 
-namespace Masterplan.Host.Clusters.Runbooks;
+namespace Masterplan.Operations.Clusters.Runbooks;
 
 /// <summary>Gives Elsa's HTTP requests the secrets of their run's cluster.</summary>
 internal sealed class StepSecrets : IStepSecrets

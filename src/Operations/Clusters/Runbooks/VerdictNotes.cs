@@ -1,6 +1,6 @@
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Host.Clusters.Runbooks;
+namespace Masterplan.Operations.Clusters.Runbooks;
 
 /// <summary>Sentences about what a workflow does after a no.</summary>
 internal static class VerdictNotes

@@ -1,8 +1,8 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Selftest;
-using Masterplan.Host.Clusters.Doctor;
+using Masterplan.Operations.Monitoring.Doctor;
 
-namespace Masterplan.Host.Clusters.Selftest;
+namespace Masterplan.Operations.Clusters.Selftest;
 
 internal sealed class AccountProblems : IAccountProblems
 {

@@ -1,10 +1,10 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Selftest;
+using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Execution;
-using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Selftest;
+namespace Masterplan.Operations.Clusters.Selftest;
 
 /// <summary>Starts the teardown when a self-test's run ends or is cancelled, so that no drawing can lack it.</summary>
 internal sealed class SelftestEnds(IServiceProvider services, SelftestBook book, TimeProvider clock)
@@ -48,8 +48,8 @@ internal sealed class SelftestEnds(IServiceProvider services, SelftestBook book,
         await book.ChangeAsync(
             test.Cluster, record => record with { AreTestsOver = true, IsCancelled = isCancelled }, token);
 
-        var runtime = services.GetRequiredService<IWorkflowRuntime>();
-        var run = await runtime.StartAsync(SelftestRuns.RequestOf(WorkflowIds.SelftestTeardown, test), token);
+        var starting = services.GetRequiredService<RunStarting>();
+        var run = await starting.StartOwedAsync(SelftestRuns.RequestOf(WorkflowIds.SelftestTeardown, test), token);
         await book.ChangeAsync(test.Cluster, record => record with { TeardownRun = run }, token);
     }
 

@@ -1,7 +1,7 @@
 using Masterplan.Activities.Selftest;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 
-namespace Masterplan.Host.Clusters.Selftest;
+namespace Masterplan.Operations.Clusters.Selftest;
 
 /// <summary>The status is <c>running</c>, <c>passed</c>, <c>failed</c> or <c>cancelled</c>. It has no secrets.</summary>
 internal sealed record SelftestReport(string Cluster, string Status, string Cloud, string Zone)

@@ -2,10 +2,10 @@ using System.Reflection;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Selftest;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Support;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Monitoring.Support;
+using Masterplan.Operations.Setup;
 
-namespace Masterplan.Host.Clusters.Selftest;
+namespace Masterplan.Operations.Clusters.Selftest;
 
 internal static class SelftestReports
 {

@@ -4,9 +4,9 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Selftest;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 
-namespace Masterplan.Host.Clusters.Selftest;
+namespace Masterplan.Operations.Clusters.Selftest;
 
 internal sealed record SelftestRequest(
     [property: Description("A spec as YAML. Only its zone, operatorCidrs, versions, images, mirrors and add-ons are taken.")]

@@ -2,16 +2,17 @@ using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Selftest;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Setup;
+using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Selftest;
+namespace Masterplan.Operations.Clusters.Selftest;
 
 /// <summary>Begins a self-test, or finds the one whose report nobody has received yet.</summary>
 internal sealed class SelftestRuns(
-    IServiceProvider services, SelftestBook book, IWorkflowRuntime runtime, HostSetup host, TimeProvider clock)
+    IServiceProvider services, SelftestBook book, RunStarting starting, HostSetup host, TimeProvider clock)
 {
     private bool IsRehearsal => host.Cloud!.IsRehearsal;
 
@@ -37,8 +38,9 @@ internal sealed class SelftestRuns(
         if (test.Run is not null)
             return test;
 
-        var run = await runtime.StartAsync(RequestOf(WorkflowIds.Selftest, test), cancellationToken);
-        return await book.ChangeAsync(test.Cluster, record => record with { Run = run }, cancellationToken);
+        var start = new RunRequest(RequestOf(WorkflowIds.Selftest, test));
+        var started = await starting.StartAsync(Requester.Masterplan, start, cancellationToken);
+        return await book.ChangeAsync(test.Cluster, record => record with { Run = started.Run }, cancellationToken);
     }
 
     private async Task<SelftestRecord> CheckAsync(SelftestRequest request, CancellationToken cancellationToken)

@@ -1,19 +1,19 @@
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Backups;
-using Masterplan.Host.Clusters.LoadBalancers;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Teardown;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Backups;
+using Masterplan.Operations.Clusters.Teardown;
+using Masterplan.Operations.Setup;
 using Masterplan.Rehearsal.Latencies;
 
 [assembly: Operation(typeof(TeardownOperation))]
 
-namespace Masterplan.Host.Clusters.Teardown;
+namespace Masterplan.Operations.Clusters.Teardown;
 
 internal sealed class TeardownOperation : Operation
 {
@@ -48,7 +48,7 @@ internal sealed class TeardownOperation : Operation
 
     public override Consent Consent => Consent.LossesByName;
 
-    public override IReadOnlyList<string> AlsoExcludes => [ServiceWatch.DefinitionId];
+    public override IReadOnlyList<string> AlsoExcludes => [WorkflowIds.LoadBalancers];
 
     public override async Task CheckAsync(OperationScope scope) =>
         Protection.Guard((await scope.KnownAsync()).ReadSpec().Spec, "A teardown");
@@ -56,22 +56,25 @@ internal sealed class TeardownOperation : Operation
     public override async Task<IReadOnlyList<string>> LostMachinesAsync(OperationScope scope) =>
         [.. (await scope.PlanAsync()).AllNodes.Select(node => node.Name)];
 
-    public override async Task<IReadOnlyList<string>> LossesAsync(OperationScope scope)
+    public override async Task<IReadOnlyList<Loss>> LossesAsync(OperationScope scope)
     {
         var plan = await scope.PlanAsync();
         var held = await scope.Get<ResourceLedger>().ListAsync(plan.Name, scope.CancellationToken);
         var instances = held.Count(entry => entry.Kind == ResourceKinds.Instance);
         var backups = (await scope.Get<BackupHistory>().ListAsync(plan.Name, scope.CancellationToken)).Count;
 
-        List<string> losses =
+        List<Loss> losses =
         [
-            $"Every instance of cluster '{plan.Name}' is deleted with its disk ({instances} in all).",
-            $"Its addresses, keys and backups ({backups}) are deleted too. This cannot be undone.",
+            DataLoss.Teardown(plan.Name) with
+            {
+                Text = $"Every instance of cluster '{plan.Name}' is deleted with its disk ({instances} in all).",
+            },
+            Loss.Remark($"Its addresses, keys and backups ({backups}) are deleted too. This cannot be undone."),
         ];
         var place = scope.Input.Flag(DeleteVolumes) ? 0 : losses.Count;
         losses.InsertRange(place, await VolumesAsync(scope, plan));
         if (plan.Spec.Backup.Bucket.Length > 0)
-            losses.AddRange(await CopiesAsync(scope, plan));
+            losses.AddRange((await CopiesAsync(scope, plan)).Select(Loss.Remark));
 
         return losses;
     }
@@ -115,26 +118,26 @@ internal sealed class TeardownOperation : Operation
     }
 
     /// <summary>A broken cluster must not prevent its repair, so a failed look becomes a sentence.</summary>
-    private static async Task<IReadOnlyList<string>> VolumesAsync(OperationScope scope, ClusterPlan plan)
+    private static async Task<IReadOnlyList<Loss>> VolumesAsync(OperationScope scope, ClusterPlan plan)
     {
         using var limit = new CancellationTokenSource(Patience, scope.Get<TimeProvider>());
         using var either = CancellationTokenSource.CreateLinkedTokenSource(
             limit.Token, scope.CancellationToken);
         try
         {
-            var fate = scope.Input.Flag(DeleteVolumes)
-                ? "is deleted with its data"
-                : "stays, and costs money";
             var zone = scope.Get<IClouds>().Zone(plan.Spec.Zone);
             var volumes = await ClusterVolumes.ListAsync(zone, plan, either.Token);
-            return [.. volumes.Select(volume => $"The {volume} {fate}.")];
+            if (scope.Input.Flag(DeleteVolumes))
+                return [.. volumes.Select(volume => volume.Deletion)];
+
+            return [.. volumes.Select(volume => Loss.Remark($"The {volume} stays, and costs money."))];
         }
         catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, scope.CancellationToken))
         {
             var why = limit.IsCancellationRequested
                 ? $"No answer came within {Patience.TotalSeconds:0} s."
                 : exception.Message;
-            return [$"The volumes could not be listed, so more may be lost: {why}"];
+            return [Loss.Unknown($"The volumes could not be listed, so more may be lost: {why}")];
         }
     }
 }

@@ -1,10 +1,10 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Teardown;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Teardown;
 
 [assembly: Operation(typeof(UnprotectOperation))]
 
-namespace Masterplan.Host.Clusters.Teardown;
+namespace Masterplan.Operations.Clusters.Teardown;
 
 /// <summary>Like a teardown, it needs neither the cluster's keys nor a node that answers.</summary>
 internal sealed class UnprotectOperation : Operation

@@ -3,14 +3,14 @@ using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Backups;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Upgrades;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Backups;
+using Masterplan.Operations.Clusters.Upgrades;
+using Masterplan.Operations.Setup;
 
 [assembly: Operation(typeof(DressRehearsalOperation))]
 
-namespace Masterplan.Host.Clusters.Upgrades;
+namespace Masterplan.Operations.Clusters.Upgrades;
 
 internal sealed class DressRehearsalOperation : ReportingOperation
 {

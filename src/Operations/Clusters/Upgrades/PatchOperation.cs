@@ -1,15 +1,15 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Patches;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Upgrades;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Upgrades;
+using Masterplan.Operations.Runs.Reservations;
 
 [assembly: Operation(typeof(PatchOperation))]
 
-namespace Masterplan.Host.Clusters.Upgrades;
+namespace Masterplan.Operations.Clusters.Upgrades;
 
 internal sealed class PatchOperation : Operation
 {

@@ -2,7 +2,7 @@ using Masterplan.Activities.Patches;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 
-namespace Masterplan.Host.Clusters.Upgrades;
+namespace Masterplan.Operations.Clusters.Upgrades;
 
 /// <summary>
 /// The state of a cluster's automatic patches. <c>next</c> is the version that is installed at <c>nextAt</c>.

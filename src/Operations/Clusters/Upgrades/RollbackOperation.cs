@@ -1,13 +1,13 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Upgrades;
-using Masterplan.Host.Clusters.Goals;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Upgrades;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Upgrades;
+using Masterplan.Operations.Runs.Goals;
 
 [assembly: Operation(typeof(RollbackOperation))]
 
-namespace Masterplan.Host.Clusters.Upgrades;
+namespace Masterplan.Operations.Clusters.Upgrades;
 
 internal sealed class RollbackOperation : Operation
 {
@@ -63,7 +63,7 @@ internal sealed class RollbackOperation : Operation
     }
 
     public override IReadOnlyList<Goal> GoalsOf(OperationScope scope) =>
-        scope.Get<UpgradeClaims>().Find(scope.Cluster) is { } upgrade
+        scope.Get<UpgradeRecords>().Find(scope.Cluster) is { } upgrade
             ? [new(MissedAsync), LiveGoals.Kubelet(upgrade.From)]
             : [new(MissedAsync)];
 
@@ -87,7 +87,7 @@ internal sealed class RollbackOperation : Operation
 
     private static Task<string?> MissedAsync(OperationScope scope)
     {
-        var isBack = scope.Get<UpgradeClaims>().Find(scope.Cluster) is { Phase: UpgradePhase.RolledBack };
+        var isBack = scope.Get<UpgradeRecords>().Find(scope.Cluster) is { Phase: UpgradePhase.RolledBack };
         return Task.FromResult(isBack ? null : $"cluster '{scope.Cluster}' is not rolled back");
     }
 
@@ -105,7 +105,7 @@ internal sealed class RollbackOperation : Operation
     {
         var known = await scope.KnownAsync();
         var nodes = await scope.Registry.NodesAsync(scope.Cluster, scope.CancellationToken);
-        var upgrade = scope.Get<UpgradeClaims>().Find(scope.Cluster);
+        var upgrade = scope.Get<UpgradeRecords>().Find(scope.Cluster);
         return Rollback.Of(known, nodes, upgrade, scope.Input.Text(Version));
     }
 }

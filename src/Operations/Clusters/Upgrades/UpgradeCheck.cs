@@ -4,10 +4,10 @@ using Masterplan.Activities.Lifecycle.Settings;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Steering;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Steering;
 
-namespace Masterplan.Host.Clusters.Upgrades;
+namespace Masterplan.Operations.Clusters.Upgrades;
 
 /// <summary>Shows what the run's preflight would see.</summary>
 internal sealed class UpgradeCheck(IServiceProvider services, ClusterRegistry registry, DisruptionLock disruptionLock)
@@ -16,7 +16,7 @@ internal sealed class UpgradeCheck(IServiceProvider services, ClusterRegistry re
     {
         var (cluster, version) = (input.Cluster, input.Text(UpgradeOperation.Version));
         var scope = new OperationScope(services, input, cancellationToken);
-        await scope.Get<ClusterRuns>().CheckInputAsync(Operation.Of<UpgradeOperation>(), scope);
+        await scope.Get<StartChecks>().CheckInputAsync(Operation.Of<UpgradeOperation>(), scope);
         var plan = await registry.PlanAsync(cluster, cancellationToken);
 
         var cutOff = await scope.Get<IGate>().FindCutOffAsync(new(services, "", plan, cancellationToken));

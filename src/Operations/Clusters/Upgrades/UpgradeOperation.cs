@@ -1,18 +1,18 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 using Masterplan.Activities.Upgrades;
-using Masterplan.Host.Clusters.Goals;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Upgrades;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Upgrades;
+using Masterplan.Operations.Runs.Goals;
 using Masterplan.Rehearsal.Latencies;
 
 [assembly: Operation(typeof(UpgradeOperation))]
 
-namespace Masterplan.Host.Clusters.Upgrades;
+namespace Masterplan.Operations.Clusters.Upgrades;
 
 internal sealed class UpgradeOperation : Operation
 {
@@ -82,7 +82,7 @@ internal sealed class UpgradeOperation : Operation
         var subject = $"The upgrade of cluster '{scope.Cluster}' to {version}";
 
         var faults = Faults(KubernetesVersion.Parse(known.Version), version);
-        var record = scope.Get<UpgradeClaims>().Find(scope.Cluster);
+        var record = scope.Get<UpgradeRecords>().Find(scope.Cluster);
         faults.AddRange(UpgradeRules.Beside(record, version));
 
         if (scope.Input.Text(Soak) is { Length: > 0 } soak)

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Records;
 
-namespace Masterplan.Host.Clusters.Upgrades;
+namespace Masterplan.Operations.Clusters.Upgrades;
 
 /// <summary>
 /// Where the last upgrade stands.

@@ -1,16 +1,16 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Bootstrap;
-using Masterplan.Host.Clusters.Goals;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Workers;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Bootstrap;
+using Masterplan.Operations.Clusters.Workers;
+using Masterplan.Operations.Runs.Goals;
+using Masterplan.Operations.Setup;
 
 [assembly: Operation(typeof(WorkerAddOperation))]
 
-namespace Masterplan.Host.Clusters.Workers;
+namespace Masterplan.Operations.Clusters.Workers;
 
 internal sealed class WorkerAddOperation : Operation
 {

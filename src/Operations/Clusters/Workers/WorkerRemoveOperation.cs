@@ -1,15 +1,16 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Goals;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Workers;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Workers;
+using Masterplan.Operations.Runs.Goals;
 using Masterplan.Rehearsal.Latencies;
 
 [assembly: Operation(typeof(WorkerRemoveOperation))]
 
-namespace Masterplan.Host.Clusters.Workers;
+namespace Masterplan.Operations.Clusters.Workers;
 
 internal sealed class WorkerRemoveOperation : Operation
 {
@@ -91,7 +92,7 @@ internal sealed class WorkerRemoveOperation : Operation
 
     public override Task<IReadOnlyList<string>> LostMachinesAsync(OperationScope scope) => NodesAsync(scope);
 
-    public override async Task<IReadOnlyList<string>> LossesAsync(OperationScope scope)
+    public override async Task<IReadOnlyList<Loss>> LossesAsync(OperationScope scope)
     {
         var plan = await scope.PlanAsync();
         var leaving = Leaving(plan, scope.Input);
@@ -100,9 +101,9 @@ internal sealed class WorkerRemoveOperation : Operation
 
         var names = string.Join(", ", leaving);
         if (leaving.Count == 1)
-            return [$"{names} is drained and deleted with everything on it."];
+            return [new(LossKind.Machine, names, $"{names} is drained and deleted with everything on it.")];
 
-        return [$"{names} are drained and deleted with everything on them."];
+        return [new(LossKind.Machine, names, $"{names} are drained and deleted with everything on them.")];
     }
 
     public override async Task<IReadOnlyList<string>> ChangesAsync(OperationScope scope)

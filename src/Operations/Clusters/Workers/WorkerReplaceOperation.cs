@@ -1,14 +1,15 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Goals;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Workers;
+using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Scopes;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Workers;
+using Masterplan.Operations.Runs.Goals;
 
 [assembly: Operation(typeof(WorkerReplaceOperation))]
 
-namespace Masterplan.Host.Clusters.Workers;
+namespace Masterplan.Operations.Clusters.Workers;
 
 internal sealed class WorkerReplaceOperation : Operation
 {
@@ -54,10 +55,10 @@ internal sealed class WorkerReplaceOperation : Operation
 
     public override Task<IReadOnlyList<string>> LostMachinesAsync(OperationScope scope) => NodesAsync(scope);
 
-    public override Task<IReadOnlyList<string>> LossesAsync(OperationScope scope)
+    public override Task<IReadOnlyList<Loss>> LossesAsync(OperationScope scope)
     {
         var loss = $"{WorkerOf(scope)} is drained, deleted with everything on it, and created again.";
-        return Task.FromResult<IReadOnlyList<string>>([loss]);
+        return Task.FromResult<IReadOnlyList<Loss>>([new(LossKind.Machine, WorkerOf(scope), loss)]);
     }
 
     private static string WorkerOf(OperationScope scope) =>

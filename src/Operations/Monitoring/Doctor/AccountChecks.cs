@@ -6,9 +6,9 @@ using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 using Masterplan.Exoscale;
 using Masterplan.Exoscale.Iam;
-using static Masterplan.Host.Clusters.Doctor.DoctorLine;
+using static Masterplan.Operations.Monitoring.Doctor.DoctorLine;
 
-namespace Masterplan.Host.Clusters.Doctor;
+namespace Masterplan.Operations.Monitoring.Doctor;
 
 /// <summary>Asks Exoscale whether this key could build the plan. It only reads.</summary>
 internal sealed class AccountChecks(ClusterScope scope)

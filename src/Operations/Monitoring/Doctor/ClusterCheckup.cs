@@ -11,14 +11,14 @@ using Masterplan.Activities.Provisioning;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Clusters.Status;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Monitoring.Status;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Runs.Reservations;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Runs;
-using static Masterplan.Host.Clusters.Doctor.DoctorLine;
+using static Masterplan.Operations.Monitoring.Doctor.DoctorLine;
 
-namespace Masterplan.Host.Clusters.Doctor;
+namespace Masterplan.Operations.Monitoring.Doctor;
 
 /// <summary>From the status of a cluster: the way to each node, and what unattended care still lacks.</summary>
 internal sealed class ClusterCheckup(ClusterScope scope, ClusterStatus status)
@@ -48,6 +48,12 @@ internal sealed class ClusterCheckup(ClusterScope scope, ClusterStatus status)
         if (scope.Plan.Spec is { Access.ApiElasticIp: false, Kubernetes.EndpointName.Length: > 0 })
             lines.Add(await TryAsync(scope, "dns", ApiNameAsync));
         lines.Add(await TryAsync(scope, "volumes", VolumesAsync));
+        if (VolumeDriverAdvice.For(scope.Plan.Spec).ToList() is [_, ..] changes)
+        {
+            const string Risk = "A pod may start before its volume is attached, and then fail to read or write.";
+            lines.Add(Warning("volume-driver", Risk, $"Apply a spec with {string.Join(" and ", changes)}."));
+        }
+
         lines.Add(await HealthAsync("health"));
         lines.AddRange(await SuspendedAsync("run"));
         return [.. lines, Backup("backup"), Channels("notifications"), Schedules("schedules"), Advisories("advisories")];

@@ -4,7 +4,7 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
 using Masterplan.Exoscale;
 
-namespace Masterplan.Host.Clusters.Doctor;
+namespace Masterplan.Operations.Monitoring.Doctor;
 
 /// <summary>The status is <c>ok</c>, <c>warning</c>, <c>failed</c> or <c>unknown</c>. All but the first have a remedy.</summary>
 internal sealed record DoctorLine(string Check, string Status, string Message, string? Remedy)

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 using Masterplan.Activities.Specs;
 using Masterplan.Exoscale.Iam;
 
-namespace Masterplan.Host.Clusters.Doctor;
+namespace Masterplan.Operations.Monitoring.Doctor;
 
 /// <summary>Policies are programs in CEL. Only rules that are a plain list of operations are judged.</summary>
 internal static partial class KeyPolicy

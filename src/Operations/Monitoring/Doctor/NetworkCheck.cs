@@ -1,7 +1,7 @@
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Specs;
 
-namespace Masterplan.Host.Clusters.Doctor;
+namespace Masterplan.Operations.Monitoring.Doctor;
 
 /// <summary>Says who could read the traffic between pods.</summary>
 internal static class NetworkCheck

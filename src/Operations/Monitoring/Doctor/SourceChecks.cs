@@ -8,9 +8,9 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Upgrades.Patches;
-using static Masterplan.Host.Clusters.Doctor.DoctorLine;
+using static Masterplan.Operations.Monitoring.Doctor.DoctorLine;
 
-namespace Masterplan.Host.Clusters.Doctor;
+namespace Masterplan.Operations.Monitoring.Doctor;
 
 /// <summary>The image, the downloads and the bucket, as this host reaches them.</summary>
 internal sealed class SourceChecks(ClusterScope scope)

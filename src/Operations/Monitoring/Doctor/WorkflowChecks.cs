@@ -1,9 +1,9 @@
 using Masterplan.Activities.Health.Findings;
-using Masterplan.Host.Clusters.Runbooks;
+using Masterplan.Operations.Clusters.Runbooks;
 using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Definitions;
 
-namespace Masterplan.Host.Clusters.Doctor;
+namespace Masterplan.Operations.Monitoring.Doctor;
 
 /// <summary>Names the published workflows that stop at an outcome which releases up to 0.4.0 ignored.</summary>
 internal static class WorkflowChecks

@@ -4,9 +4,9 @@ using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Support;
+using Masterplan.Operations.Monitoring.Support;
 
-namespace Masterplan.Host.Clusters.Nodes;
+namespace Masterplan.Operations.Monitoring.Nodes;
 
 /// <summary><c>until</c> is the time of the last line. As <c>after</c> of the next request, it selects the newer lines.</summary>
 internal sealed record LogPage(IReadOnlyList<LogLine> Lines, DateTimeOffset? Until, string? Notice);

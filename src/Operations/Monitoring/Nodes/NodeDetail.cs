@@ -5,7 +5,7 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 
-namespace Masterplan.Host.Clusters.Nodes;
+namespace Masterplan.Operations.Monitoring.Nodes;
 
 /// <summary>A node as Kubernetes reports it. Without a node, the problem says why.</summary>
 internal sealed record NodeDetail(V1Node? Node, IReadOnlyList<NodePod> Pods, IReadOnlyList<NodeEvent> Events, string? Problem = null)

@@ -3,7 +3,7 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Host.Clusters.Nodes;
+namespace Masterplan.Operations.Monitoring.Nodes;
 
 /// <summary>The host keys are lines of known_hosts without the name.</summary>
 internal sealed record SshHop(string Node, string Address, IReadOnlyList<string> HostKeys);

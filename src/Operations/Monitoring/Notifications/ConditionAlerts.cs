@@ -1,9 +1,9 @@
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Notifications;
-using Masterplan.Host.Clusters.Status;
+using Masterplan.Operations.Monitoring.Status;
 
-namespace Masterplan.Host.Clusters.Notifications;
+namespace Masterplan.Operations.Monitoring.Notifications;
 
 /// <summary>Turns the conditions of a cluster into notifications.</summary>
 internal static class ConditionAlerts

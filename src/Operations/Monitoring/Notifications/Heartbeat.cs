@@ -1,6 +1,6 @@
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 
-namespace Masterplan.Host.Clusters.Notifications;
+namespace Masterplan.Operations.Monitoring.Notifications;
 
 /// <summary>Calls an address while this server can work. Its receiver raises the alarm when the calls end.</summary>
 internal sealed class Heartbeat(

@@ -5,7 +5,7 @@ using Masterplan.Activities.Notifications;
 using Masterplan.Runtime.Activities.Http;
 using MimeKit;
 
-namespace Masterplan.Host.Clusters.Notifications;
+namespace Masterplan.Operations.Monitoring.Notifications;
 
 internal static class MailNotice
 {

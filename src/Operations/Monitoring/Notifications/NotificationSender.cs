@@ -3,7 +3,7 @@ using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Steps;
 using Masterplan.Runtime.Activities.Http;
 
-namespace Masterplan.Host.Clusters.Notifications;
+namespace Masterplan.Operations.Monitoring.Notifications;
 
 /// <summary>Sends to all kinds of channels. Only admins configure them, so they may have private addresses.</summary>
 internal sealed class NotificationSender(TimeProvider clock) : INotificationSender, IDisposable

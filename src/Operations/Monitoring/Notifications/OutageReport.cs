@@ -1,13 +1,13 @@
 using Masterplan.Activities.Approvals;
 using Masterplan.Activities.Notifications;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Activities.Scheduling;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Notifications;
+namespace Masterplan.Operations.Monitoring.Notifications;
 
 /// <summary>Says how long an outage lasted, and what was missed.</summary>
 internal sealed class OutageReport(IWorkflowInstances instances, IDefinitionCatalog catalog, ApprovalBook approvals)

@@ -1,4 +1,4 @@
-namespace Masterplan.Host.Clusters.Notifications;
+namespace Masterplan.Operations.Monitoring.Notifications;
 
 /// <summary>When any server last wrote to the database, and the outages that are not reported yet. All hosts share it.</summary>
 internal sealed record Presence(DateTimeOffset SeenAt, IReadOnlyList<Outage> Unreported)

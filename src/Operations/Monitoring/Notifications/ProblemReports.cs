@@ -1,16 +1,16 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Incidents;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Clusters.Status;
+using Masterplan.Activities.Reservations;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Monitoring.Status;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Runs.Incidents;
+using Masterplan.Operations.Runs.Reservations;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Notifications;
+namespace Masterplan.Operations.Monitoring.Notifications;
 
 /// <summary>Finds the problems of runs in the store, and those of clusters in their status.</summary>
 internal sealed class ProblemReports(
@@ -101,7 +101,7 @@ internal sealed class ProblemReports(
         {
             var message = Describe(incident, run);
             var problem = await OfRunAsync(Suspended, run, "is suspended", message, cancellationToken);
-            problems.Add(problem with { Remedies = IncidentRemedy.DataOf(incident, ClusterOf(run), run.Id) });
+            problems.Add(problem with { Remedies = RunRemedies.DataOf(incident, ClusterOf(run), run.Id) });
         }
 
         return problems;
@@ -126,7 +126,7 @@ internal sealed class ProblemReports(
             : $"Then: `masterplan {IncidentRemedy.RetryOf(incident)} {run.Id}`";
         return $"""
             Step '{incident.DisplayName}' failed: {incident.Message}
-            {IncidentRemedy.Of(incident, ClusterOf(run))}
+            {RunRemedies.Of(incident, ClusterOf(run))}
             Details: `masterplan runs show {run.Id}`. {next}.
             """;
     }

@@ -1,9 +1,9 @@
 using Masterplan.Activities.Notifications;
-using Masterplan.Host.Clusters.Status;
+using Masterplan.Operations.Monitoring.Status;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Store;
 
-namespace Masterplan.Host.Clusters.Notifications;
+namespace Masterplan.Operations.Monitoring.Notifications;
 
 /// <summary>
 /// Writes to the database at short intervals, so that even an idle server finds out that it cannot.

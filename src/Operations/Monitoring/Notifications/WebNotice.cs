@@ -1,6 +1,6 @@
 using Masterplan.Activities.Notifications;
 
-namespace Masterplan.Host.Clusters.Notifications;
+namespace Masterplan.Operations.Monitoring.Notifications;
 
 /// <summary>The requests to webhooks.</summary>
 internal static class WebNotice

@@ -1,10 +1,10 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Activities.Reservations;
+using Masterplan.Operations.Catalog;
 
-namespace Masterplan.Host.Clusters.Status;
+namespace Masterplan.Operations.Monitoring.Status;
 
 /// <summary>The work that a cluster's records show to be due. These conditions are false, and leave it healthy.</summary>
 internal static class CareConditions

@@ -3,7 +3,7 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Undeletion;
 
-namespace Masterplan.Host.Clusters.Status;
+namespace Masterplan.Operations.Monitoring.Status;
 
 /// <summary>The live part of a status, and how long it is kept.</summary>
 internal sealed record ClusterLook(ClusterSnapshot Snapshot, IReadOnlyList<KeptVolume> KeptVolumes)

@@ -7,15 +7,15 @@ using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Undeletion;
-using Masterplan.Host.Clusters.Apply;
-using Masterplan.Host.Clusters.Approvals;
-using Masterplan.Host.Clusters.Backups;
-using Masterplan.Host.Clusters.Certificates;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Clusters.Upgrades;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Approvals;
+using Masterplan.Operations.Clusters.Apply;
+using Masterplan.Operations.Clusters.Backups;
+using Masterplan.Operations.Clusters.Certificates;
+using Masterplan.Operations.Clusters.Upgrades;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Setup;
 
-namespace Masterplan.Host.Clusters.Status;
+namespace Masterplan.Operations.Monitoring.Status;
 
 internal sealed record ClusterStatus
 {
@@ -205,7 +205,7 @@ internal sealed record BackupView(string? Last, DateTimeOffset? TakenAt, int Eve
 
     internal BackupGaps Gaps { get; init; } = new();
 
-    /// <summary>A sentence for each claim whose volume the cloud has deleted.</summary>
+    /// <summary>A sentence for each reservation whose volume the cloud has deleted.</summary>
     internal IReadOnlyList<string> LostVolumes { get; init; } = [];
 
     /// <summary>Null unless the last copy to the bucket failed.</summary>

@@ -1,5 +1,4 @@
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Drills;
 using Masterplan.Activities.Etcd.Backups;
@@ -9,20 +8,21 @@ using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Patches;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Apply;
-using Masterplan.Host.Clusters.Approvals;
-using Masterplan.Host.Clusters.Backups;
-using Masterplan.Host.Clusters.Certificates;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Clusters.Triggers;
-using Masterplan.Host.Clusters.Upgrades;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Approvals;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Apply;
+using Masterplan.Operations.Clusters.Backups;
+using Masterplan.Operations.Clusters.Certificates;
+using Masterplan.Operations.Clusters.Upgrades;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Runs.Reservations;
+using Masterplan.Operations.Setup;
+using Masterplan.Operations.Triggers;
 using Masterplan.Runtime.Authoring;
 
-namespace Masterplan.Host.Clusters.Status;
+namespace Masterplan.Operations.Monitoring.Status;
 
 internal sealed class ClusterStatusReader(
     ClusterRegistry registry,
@@ -33,11 +33,11 @@ internal sealed class ClusterStatusReader(
     ActiveRuns runs,
     CopyFailures copyFailures,
     ClusterSecrets secrets,
-    UpgradeClaims upgrades,
+    UpgradeRecords upgrades,
     DrillReports drills,
     PatchRecords patches,
     ApprovalDesk approvals,
-    ClaimBook claims,
+    ReservationBook reservations,
     TimeProvider clock,
     DrainLeftovers leftovers,
     UnfinishedWork unfinished,
@@ -65,7 +65,7 @@ internal sealed class ClusterStatusReader(
         status = status with { CreatedAt = plan.CreatedAt, PendingReboots = PendingReboots.Of(look.Snapshot) };
         if (look.Lag is { } lag)
             return status with { Conditions = [HealthVerdict.ConditionOf(lag, cluster)] };
-        if (UnappliedSpec.Find(claims, cluster) is { } apply && !dismissed.HasAny(cluster, apply.Run))
+        if (UnappliedSpec.Find(reservations, cluster) is { } apply && !dismissed.HasAny(cluster, apply.Run))
             status = status with { Apply = apply };
 
         var observer = new ClusterObserver(new(services, "", plan, cancellationToken));

@@ -1,8 +1,8 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runs;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Runs;
 
-namespace Masterplan.Host.Clusters.Status;
+namespace Masterplan.Operations.Monitoring.Status;
 
 /// <summary>Looks at a cluster once for all who ask, and never while nobody asks.</summary>
 internal sealed class ClusterWatch(ClusterRegistry registry, ClusterStatusReader reader, TimeProvider clock)

@@ -1,7 +1,7 @@
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Runtime.Authoring;
 
-namespace Masterplan.Host.Clusters.Status;
+namespace Masterplan.Operations.Monitoring.Status;
 
 /// <summary>Problems of Masterplan's own database. They leave a cluster healthy, but end all care for it.</summary>
 internal static class DatabaseConditions

@@ -1,11 +1,11 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runs;
+using Masterplan.Activities.Reservations;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Runs;
 
-namespace Masterplan.Host.Clusters.Status;
+namespace Masterplan.Operations.Monitoring.Status;
 
 /// <summary>A cluster's health in one word.</summary>
 internal static class HealthVerdict

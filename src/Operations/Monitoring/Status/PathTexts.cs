@@ -1,6 +1,6 @@
 using Masterplan.Activities.Health.Traffic;
 
-namespace Masterplan.Host.Clusters.Status;
+namespace Masterplan.Operations.Monitoring.Status;
 
 internal static class PathTexts
 {

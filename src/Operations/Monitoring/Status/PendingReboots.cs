@@ -1,6 +1,6 @@
 using Masterplan.Activities.Health;
 
-namespace Masterplan.Host.Clusters.Status;
+namespace Masterplan.Operations.Monitoring.Status;
 
 /// <summary>The nodes that wait for a reboot, and the number of nodes that answered.</summary>
 internal sealed record PendingReboots(IReadOnlyList<string> Nodes, int Answered)

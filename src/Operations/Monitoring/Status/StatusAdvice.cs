@@ -1,12 +1,12 @@
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Notifications;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Incidents;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Upgrades;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Upgrades;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Runs.Reservations;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Status;
+namespace Masterplan.Operations.Monitoring.Status;
 
 /// <summary>Something that a cluster's status names, with its remedies as data.</summary>
 internal sealed record StatusAdvice(string Subject, IReadOnlyList<Remedy> Remedies)
@@ -29,7 +29,10 @@ internal sealed record StatusAdvice(string Subject, IReadOnlyList<Remedy> Remedi
             if (instance is { IsPaused: true })
                 advice.Add(Always($"Run {run} is paused.", $"runs resume {run}") with { Run = run });
             else if (incidents is [var first, ..])
-                advice.Add(new(first.Message, IncidentRemedy.DataOf(first, status.Cluster, run)) { Run = run });
+            {
+                var ways = RunRemedies.DataOf(first, status.Cluster, run);
+                advice.Add(new(first.Message, await ForceFailedCleanUpAsync(ways, run, services, cancellationToken)) { Run = run });
+            }
         }
 
         if (status.Upgrade is { } upgrade && OfUpgrade(upgrade, status.Cluster, work) is [_, ..] remedies)
@@ -39,6 +42,23 @@ internal sealed record StatusAdvice(string Subject, IReadOnlyList<Remedy> Remedi
         var causes = status.Conditions.Where(condition => condition.IsFinding);
         var due = status.Conditions.Where(condition => condition.IsDue);
         return [.. Of(causes), .. advice, .. Of(due)];
+    }
+
+    /// <summary>A cancel waits for the run's clean-up, so only a forced one ends a run whose clean-up fails.</summary>
+    private static async Task<IReadOnlyList<Remedy>> ForceFailedCleanUpAsync(
+        IReadOnlyList<Remedy> remedies, string run, IServiceProvider services, CancellationToken cancellationToken)
+    {
+        if (!remedies.SelectMany(remedy => remedy.Commands).Any(IsCancel))
+            return remedies;
+
+        var detail = await services.GetRequiredService<RunDetails>().ReadAsync(run, cancellationToken);
+        if (!detail.IsCleaningUp)
+            return remedies;
+        return [.. remedies.Select(remedy => remedy with { Commands = [.. remedy.Commands.Select(Forced)] })];
+
+        static bool IsCancel(IReadOnlyList<string> command) => command is ["runs", "cancel", _];
+
+        static IReadOnlyList<string> Forced(IReadOnlyList<string> command) => IsCancel(command) ? [.. command, "--force"] : command;
     }
 
     private static IEnumerable<StatusAdvice> Of(IEnumerable<Condition> conditions) =>

@@ -1,16 +1,16 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Frames;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Certificates;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runs;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Certificates;
+using Masterplan.Operations.Runs;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Status;
+namespace Masterplan.Operations.Monitoring.Status;
 
 /// <summary>
 /// Finds operations that were cancelled or failed after their first

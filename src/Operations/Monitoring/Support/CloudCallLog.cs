@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
 using Masterplan.Exoscale.Http;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 
-namespace Masterplan.Host.Clusters.Support;
+namespace Masterplan.Operations.Monitoring.Support;
 
 /// <summary>The recent calls to Exoscale, without secrets. They are in a file, because each command is a process of its own.</summary>
 internal sealed partial class CloudCallLog(DataFolder folder, TimeProvider clock)

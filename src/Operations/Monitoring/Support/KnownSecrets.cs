@@ -1,9 +1,9 @@
 using Masterplan.Activities.Composition;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 
-namespace Masterplan.Host.Clusters.Support;
+namespace Masterplan.Operations.Monitoring.Support;
 
 /// <summary>The secret values that could appear in the logs of a cluster. Private keys are recognized by their form instead.</summary>
 internal sealed class KnownSecrets(ISecretStore store, IServiceProvider services)

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Host.Clusters.Support;
+namespace Masterplan.Operations.Monitoring.Support;
 
 /// <summary>Removes secrets from a text: those that are known, and whatever looks like one.</summary>
 internal sealed class Redactor(IEnumerable<string> known)

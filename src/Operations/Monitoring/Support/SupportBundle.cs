@@ -5,13 +5,13 @@ using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Repair;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Clusters.Status;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Monitoring.Status;
+using Masterplan.Operations.Runs;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Support;
+namespace Masterplan.Operations.Monitoring.Support;
 
 /// <summary>Writes one ZIP archive with what is needed to understand a cluster's problem. It lists what it could not read.</summary>
 internal sealed class SupportBundle(IServiceProvider services, string cluster, CancellationToken cancellationToken)

@@ -8,12 +8,11 @@ using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 using Masterplan.Exoscale.Instances;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runs;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Runs.Reservations;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Goals;
+namespace Masterplan.Operations.Runs.Goals;
 
 /// <summary>The goals that operations share. None covers a node that another run is changing.</summary>
 internal static class LiveGoals

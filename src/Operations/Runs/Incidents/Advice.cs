@@ -12,15 +12,17 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
 using Masterplan.Exoscale;
 
-namespace Masterplan.Host.Clusters.Incidents;
+namespace Masterplan.Operations.Runs.Incidents;
 
 /// <summary>The advice for each kind of incident, as text and as data.</summary>
 internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
 {
     public const string Name = "NAME";
     public const string Run = "RUN";
-    private const string Cancel = $"runs cancel {Run}";
+    public const string Cancel = $"runs cancel {Run}";
     public const string Retry = $"runs retry {Run}";
+
+    private const string RetryOrSkip = "A retry runs the step again, and a skip continues without it.";
 
     private static readonly Remedy MakeRoom = Remedy.Work(Remedy.DiskFull, "Make room on the node's disk.");
     private static readonly Remedy RelaxBudget = Remedy.Work(
@@ -143,6 +145,18 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
         EndsRun = true,
     };
 
+    public static readonly Advice MissingNode = new(
+        $"Cancel this run, and register the node again with `masterplan bootstrap {Name}`. Then repeat the command.",
+        Remedy.Run(Remedy.Always, Cancel, $"bootstrap {Name}"))
+    {
+        EndsRun = true,
+    };
+
+    public static readonly Advice BusyPort = new(
+        $"End the process that holds the port; `masterplan ssh {Name} NODE` logs in to the node. "
+        + "A server then continues the run by itself, and without one you retry it.",
+        Remedy.RepairUnit);
+
     public static readonly Advice NotApproved =
         "The plan was not approved. To be asked again, repeat the command. "
         + $"`masterplan status {Name}` shows whether the run has left something to roll back.";
@@ -172,17 +186,19 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
             + "To accept that this run interrupts the named workloads, use `runs skip` instead of a retry. "
             + "The run then still drains and changes each node.",
             Remedy.Work(Remedy.PullRefused, "Correct the image, or the login of its registry."),
+            Remedy.StartMachine,
+            Remedy.RestartMachine,
             RepairWebhook,
             RollBack),
         [nameof(Activities.Runbooks.RunbookException)] =
             "Remove the cause that the message names. "
-            + "A retry runs the step again, and a skip continues without it. "
+            + $"{RetryOrSkip} "
             + "To correct the step, publish the workflow, and retry with the latest version.",
         [nameof(Runtime.Activities.RunFailedException)] =
             "The workflow reports this failure on purpose. Remove the cause that its message names.",
         [nameof(Runtime.Authoring.Verdicts.UnhandledOutcomeException)] =
             "Remove the cause that the message names. "
-            + "A retry runs the step again, and a skip continues as if it had succeeded. "
+            + $"{RetryOrSkip} "
             + "You can also correct the step or connect that outcome in Studio, and retry with the latest version.",
         [nameof(Activities.Steps.StepInputException)] = new(
             "If an input of the run is wrong, cancel it and start a new one. "
@@ -190,6 +206,13 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
             Remedy.Run(Remedy.Always, Cancel))
         {
             NeedsCorrection = true,
+        },
+        [nameof(Activities.Scopes.MissingStepException)] = new(
+            "The step has changed nothing. Correct the workflow in Studio as the message says, and publish it. "
+            + "Then cancel this run, and start a new one.",
+            Remedy.Run(Remedy.Always, Cancel))
+        {
+            EndsRun = true,
         },
         [nameof(Runtime.Authoring.RunTimedOutException)] =
             "Check the cancelled steps for the one that took too long, or raise the limit in Studio.",
@@ -233,7 +256,8 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
             EndsRun = true,
         },
         [nameof(SecretException)] = "Restore the key ring and the database that belong to this cluster.",
-        [nameof(Runtime.Activities.ChildFailedException)] = "Look at the child run that the message names.",
+        [nameof(Runtime.Activities.ChildFailedException)] = "Remove the cause that the message names. "
+            + "`masterplan runs show` has the steps of the child run.",
         [nameof(Runtime.Definitions.Expressions.ExpressionException)] = new(
             "Correct the expression in Studio, publish it, and retry with the latest version.",
             Remedy.Run(Remedy.Always, Cancel))
@@ -256,6 +280,8 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
             $"Remove each obstacle that `masterplan upgrade {Name} --to VERSION --check` lists.",
             [.. BringBack, RelaxBudget, RepairWebhook, Compact]),
         [nameof(WaitForOtherRuns)] = "Let the run that the message names end, or cancel it.",
+        [nameof(Activities.Frames.ConfirmLosses)] = new(
+            $"`masterplan status {Name}` names the part that does not answer the plan.", BringBack),
         [nameof(DrainNode)] = Drain,
         [nameof(DrainAndUpgradeNode)] = Drain,
         [nameof(WaitForControlPlane)] = Members,
@@ -358,6 +384,11 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
 
     /// <summary>A retry helps only with a corrected workflow.</summary>
     public bool NeedsCorrection { get; init; }
+
+    /// <summary>The input of the run that a retry should correct.</summary>
+    public string? WrongInput { get; init; }
+
+    public Advice WithoutSkip() => this with { Text = Text.Replace(RetryOrSkip, "A retry runs the step again.", StringComparison.Ordinal) };
 
     public static implicit operator Advice(string text) => new(text);
 }

@@ -4,9 +4,9 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Authoring.Verdicts;
-using static Masterplan.Host.Clusters.Incidents.Advice;
+using static Masterplan.Operations.Runs.Incidents.Advice;
 
-namespace Masterplan.Host.Clusters.Incidents;
+namespace Masterplan.Operations.Runs.Incidents;
 
 /// <summary>
 /// What to do before a retry.
@@ -20,12 +20,17 @@ internal static class IncidentRemedy
             type => type.Namespace?.Split('.').ElementAtOrDefault(2) ?? "",
             StringComparer.Ordinal);
 
-    public static string Of(Incident incident, string? cluster) =>
-        Find(incident).Text.Replace(
-            Name, cluster is { Length: > 0 } ? cluster : Name, StringComparison.Ordinal);
+    private static Advice OwedHooks => new(
+        $"`masterplan {OldRecordsException.CommandFor(Name)}` updates the records, and continues this run.",
+        Remedy.Run(Remedy.Always, OldRecordsException.CommandFor(Name)));
 
-    public static string Of(IEnumerable<Incident> incidents, string? cluster) =>
-        string.Join(' ', incidents.Select(incident => Of(incident, cluster)).Distinct());
+    public static string Of(Incident incident, string? cluster)
+    {
+        var advice = incident.SkipRefusal is null ? Find(incident) : Find(incident).WithoutSkip();
+        return advice.Text.Replace(Name, cluster is { Length: > 0 } ? cluster : Name, StringComparison.Ordinal);
+    }
+
+    public static bool MaySkip(params IEnumerable<Incident> incidents) => incidents.All(incident => incident.SkipRefusal is null);
 
     /// <summary>Whether no retry helps, because the advice for each incident begins with a cancel.</summary>
     public static bool NeedsCancel(IEnumerable<Incident> incidents) =>
@@ -38,7 +43,18 @@ internal static class IncidentRemedy
     public static string Closing(params IEnumerable<Incident> incidents) =>
         NeedsCancel(incidents) ? "To cancel it: ./masterplan runs cancel" : $"Then: ./masterplan {RetryOf(incidents)}";
 
-    public static string RetryOf(params IEnumerable<Incident> incidents) => NeedsLatest(incidents) ? "runs retry --latest" : "runs retry";
+    /// <summary>The inputs of the run whose values the failed steps have refused.</summary>
+    public static List<string> WrongInputs(IEnumerable<Incident> incidents) =>
+        [.. incidents.Select(incident => Find(incident).WrongInput).OfType<string>().Distinct()];
+
+    public static string RetryOf(params IEnumerable<Incident> incidents)
+    {
+        if (NeedsLatest(incidents))
+            return "runs retry --latest";
+
+        var options = WrongInputs(incidents).Select(input => $" --input {input}=VALUE");
+        return $"runs retry{string.Concat(options)}";
+    }
 
     /// <summary>The same advice as data. Its last remedy retries the run.</summary>
     public static IReadOnlyList<Remedy> DataOf(Incident incident, string? cluster, string run) =>
@@ -47,8 +63,9 @@ internal static class IncidentRemedy
             .Select(remedy => remedy.With(Name, cluster is { Length: > 0 } ? cluster : Name).With(Run, run)),
     ];
 
+    /// <summary>The origin of a value only chooses the advice. Incidents with the same origin need not be alike.</summary>
     public static string CauseOf(Incident incident) =>
-        incident.Cause ?? ReleasedText.ReadCause(incident.Message);
+        ValueOrigin.Parse(incident.Cause) is null ? incident.Cause ?? ReleasedText.ReadCause(incident.Message) : Causes.Other;
 
     private static Advice Find(Incident incident)
     {
@@ -78,8 +95,12 @@ internal static class IncidentRemedy
     {
         if (CauseOf(incident) == Causes.NotLaunched)
             return MissingMachine;
+        if (CauseOf(incident) == Causes.NotRegistered)
+            return MissingNode;
         if (CauseOf(incident) == Causes.MissedStage)
             return RepeatRotation;
+        if (CauseOf(incident) == Causes.EtcdPortBusy)
+            return BusyPort;
         if (CauseOf(incident) == Causes.NotDrained)
             return Drain;
         if (CauseOf(incident) == Causes.MasterAway)
@@ -88,8 +109,12 @@ internal static class IncidentRemedy
         var fault = incident.ExceptionType.Split('.')[^1];
         if (fault == nameof(ConfigurationException) && incident.ActivityType == "Masterplan.CheckSuccessor")
             return Cloud with { Text = "The node is kept. Remove the cause, or cancel this run." };
+        if (fault == nameof(OldRecordsException) && incident.ActivityType == "Masterplan.RunDetachedHooks")
+            return OwedHooks;
         if (fault == nameof(UnhandledOutcomeException) && incident.ActivityType == "Masterplan.WaitForApproval")
             return NotApproved;
+        if (ValueOrigin.Parse(incident.Cause) is { } origin)
+            return ValueAdvice.Of(origin, isCalled: incident.InstanceId != incident.RootInstanceId);
         if (OfFaults.TryGetValue(fault, out var remedy))
             return remedy;
         var step = incident.ActivityType.Split('.')[^1];

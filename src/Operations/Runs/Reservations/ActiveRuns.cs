@@ -1,25 +1,24 @@
 using Masterplan.Activities.Approvals;
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Claims;
+namespace Masterplan.Operations.Runs.Reservations;
 
 /// <summary>The unfinished runs of clusters, and what may start beside them.</summary>
 internal sealed class ActiveRuns(
     IServiceProvider services,
     IWorkflowInstances instances,
     ClusterRegistry registry,
-    ClaimBook claims,
+    ReservationBook reservations,
     UsersRuns usersRuns,
     TimeProvider clock)
     : IClusterRuns
@@ -59,7 +58,7 @@ internal sealed class ActiveRuns(
 
         try
         {
-            var upgrade = services.GetRequiredService<UpgradeClaims>().Find(run.CorrelationId!);
+            var upgrade = services.GetRequiredService<UpgradeRecords>().Find(run.CorrelationId!);
             return upgrade?.WaitingRun == run.Id;
         }
         catch (SecretException)
@@ -82,22 +81,34 @@ internal sealed class ActiveRuns(
         services.GetRequiredService<HostSetup>().IsServing
         || services.GetRequiredService<FollowedRuns>().Contains(run);
 
-    /// <summary>Oldest first, and backups last. Includes users' runs that claim nothing.</summary>
+    /// <summary>Oldest first, and backups last. Includes users' runs that reserve nothing.</summary>
     public async Task<IReadOnlyList<RunLine>> LinesAsync(string? cluster, CancellationToken cancellationToken)
     {
-        var claiming = await ListAsync(cluster, cancellationToken);
+        var reservationing = await ListAsync(cluster, cancellationToken);
         var ofUsers = await usersRuns.WorkingOnAsync(cluster, cancellationToken);
         var lines = new List<RunLine>();
-        var shown = claiming.Where(run => !ClusterWorkflows.IsPart(run, claiming));
+        var shown = reservationing.Where(run => !ClusterWorkflows.IsPart(run, reservationing));
         foreach (var run in shown.UnionBy(ofUsers, run => (run.Id, run.CorrelationId)))
         {
             var incidents = await instances.IncidentsAsync(run.Id, cancellationToken: cancellationToken);
             lines.Add(RunLine.Of(run, incidents.Count));
         }
 
+        // A paused child holds up its root, and only its own ID resumes it.
+        var paused = new InstanceFilter { Status = WorkflowStatus.Running, IsPaused = true };
+        var children = lines.Count == 0 ? [] : (await instances.ListAsync(paused, cancellationToken)).Items;
+        foreach (var child in children.ExceptBy([.. lines.Select(line => line.Id)], run => run.Id))
+        {
+            if (lines.Find(line => line.Id == child.RootInstanceId || line.Root == child.RootInstanceId) is { } root)
+                lines.Add(RunLine.Of(child, incidents: 0) with { Cluster = root.Cluster });
+        }
+
         var complete = await services.GetRequiredService<RunClouds>().CompleteAsync(lines, cancellationToken);
         return [.. complete.OrderBy(line => ClusterWorkflows.Does(line.Definition, Duties.SaveData))];
     }
+
+    public async Task<bool> IsOverAsync(string run, CancellationToken cancellationToken) =>
+        await instances.FindAsync(run, cancellationToken) is not { FinishedAt: null };
 
     public async Task<bool> IsAnyUnderWayAsync(string cluster, CancellationToken cancellationToken)
     {
@@ -166,7 +177,7 @@ internal sealed class ActiveRuns(
             return new(new(runs) { HasMasters = false, HasWorkers = false });
 
         var nodes = await registry.NodesAsync(cluster, cancellationToken);
-        var situation = Situation.Of(runs, plan, nodes, claims, clock.GetUtcNow());
+        var situation = Situation.Of(runs, plan, nodes, reservations, clock.GetUtcNow());
         var hasBusyNodes = runs.Exists(run => run.BusyNodes.Count > 0);
         return new(situation)
         {
@@ -184,7 +195,7 @@ internal sealed class ActiveRuns(
                 continue;
 
             var all = await services.GetRequiredService<ApprovalBook>().ListAsync(run.CorrelationId, token);
-            var asks = all.Any(one => one is { Step: not null, Decision: null } && one.Instance == run.Id);
+            var asks = all.Any(one => one is { Step: not null, Decision: not Approval.Approved } && one.Instance == run.Id);
             var locks = services.GetRequiredService<DisruptionLock>();
             if (asks && !await locks.IsHeldByAsync(run.Id, token))
                 asking.Add(run);
@@ -246,11 +257,11 @@ internal sealed class ActiveRuns(
         var unfinished = tree.FindAll(member => member.FinishedAt is null);
 
         // The outermost holder says what happens to the node.
-        var claimed = await NodeClaim.ListAsync(claims, run.CorrelationId ?? "", cancellationToken);
+        var reserved = await NodeReservation.ListAsync(reservations, run.CorrelationId ?? "", cancellationToken);
         var held =
             from member in unfinished
-            join claim in claimed on member.Id equals claim.Holder
-            select new BusyNode(claim.Node, member.DefinitionId);
+            join reservation in reserved on member.Id equals reservation.Holder
+            select new BusyNode(reservation.Node, member.DefinitionId);
         var busy = held.DistinctBy(node => node.Name);
 
         var described = ClusterWorkflows.RunOf(run.Id, run.DefinitionId, RunPace.Working, [.. busy]);

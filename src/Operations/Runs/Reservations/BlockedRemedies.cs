@@ -1,9 +1,9 @@
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
 
-namespace Masterplan.Host.Clusters.Claims;
+namespace Masterplan.Operations.Runs.Reservations;
 
 /// <summary>A run that is suspended because of a fault may prevent the command that repairs the fault.</summary>
 internal static class BlockedRemedies

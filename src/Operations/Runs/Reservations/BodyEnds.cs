@@ -1,16 +1,17 @@
 using k8s.Models;
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Runtime.Execution;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Claims;
+namespace Masterplan.Operations.Runs.Reservations;
 
 /// <summary>Ends the cordons and locks of a body that has ended early, unless the rest of its run has asked for them too.</summary>
-internal sealed class BodyEnds(IServiceProvider services, IWorkflowInstances instances, ClaimBook claims, DrainLeftovers leftovers)
+internal sealed class BodyEnds(
+    IServiceProvider services, IWorkflowInstances instances, ReservationBook reservations, DrainLeftovers leftovers)
     : IAbandonedBodyHandler
 {
     /// <summary>Resolved on use: it needs node connections, which a host without a cloud lacks.</summary>
@@ -31,26 +32,26 @@ internal sealed class BodyEnds(IServiceProvider services, IWorkflowInstances ins
     private async Task ReleaseAsync(EndedBody body, string run, string cluster, List<Exception> failures)
     {
         var (instance, token) = (body.Root.WorkflowExecutionContext.Id, CancellationToken.None);
-        var noted = new BodyClaims(body.Root, cluster);
+        var noted = new BodyReservations(body.Root, cluster);
 
         // A child that is part of its parent's run cannot see what the parent has asked for.
         var isWholeRun = instance == run;
         await RunCleanup.TryAsync(() => Cleanup.UncordonAsync(cluster, run, node => Ends(node.Name()), token), failures);
-        foreach (var drain in DrainClaim.Of(claims, cluster).Where(drain => drain.Run == run && Ends(drain.Node)))
+        foreach (var drain in DrainReservation.Of(reservations, cluster).Where(drain => drain.Run == run && Ends(drain.Node)))
             await leftovers.UndoDrainAsync(cluster, drain.Node, token);
-        foreach (var work in await NodeClaim.ListAsync(claims, cluster, token))
+        foreach (var work in await NodeReservation.ListAsync(reservations, cluster, token))
         {
             if (isWholeRun && work.Holder == instance && !body.BusySubjects.Contains(work.Node))
-                work.End(claims, cluster);
+                work.End(reservations, cluster);
         }
 
-        if (Ends(BodyClaims.RebootLock))
+        if (Ends(BodyReservations.RebootLock))
             await RunCleanup.TryAsync(() => Cleanup.ReleaseRebootLockAsync(cluster, run, token), failures);
-        if (isWholeRun && Ends(BodyClaims.Lock))
+        if (isWholeRun && Ends(BodyReservations.Lock))
             await Cleanup.ReleaseDisruptionLockAsync(cluster, run, token);
         noted.ForgetBody(body.Owner);
 
-        bool Ends(string claim) =>
-            (isWholeRun && body.Owner == body.Root.Id) || (noted.IsOnlyOf(body.Owner, claim) ?? (isWholeRun && !body.HasOtherCalls));
+        bool Ends(string reservation) =>
+            (isWholeRun && body.Owner == body.Root.Id) || (noted.IsOnlyOf(body.Owner, reservation) ?? (isWholeRun && !body.HasOtherCalls));
     }
 }

@@ -3,7 +3,7 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Claims;
+namespace Masterplan.Operations.Runs.Reservations;
 
 internal sealed class ClusterLocks(
     IServiceProvider services,

@@ -1,13 +1,13 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Activities.Reservations;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Runs.Reservations;
 using Masterplan.Rehearsal.Latencies;
 
 [assembly: Operation(typeof(DrainCleanupOperation))]
 
-namespace Masterplan.Host.Clusters.Claims;
+namespace Masterplan.Operations.Runs.Reservations;
 
 internal sealed class DrainCleanupOperation : Operation
 {

@@ -1,13 +1,13 @@
 using Masterplan.Activities.Gates;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Execution;
 using Microsoft.EntityFrameworkCore;
 
-namespace Masterplan.Host.Clusters.Claims;
+namespace Masterplan.Operations.Runs.Reservations;
 
 /// <summary>Ends a run's baselines with the run, and adds the problems to them that a person accepts.</summary>
 internal sealed class GateCleanup(IServiceProvider services, IDbContextFactory<ClusterDatabase> databases, ClusterRegistry registry)

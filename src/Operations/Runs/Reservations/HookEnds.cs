@@ -2,13 +2,12 @@ using Masterplan.Activities.Hooks;
 using Masterplan.Activities.Lifecycle.Settings;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Runs;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Execution;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Claims;
+namespace Masterplan.Operations.Runs.Reservations;
 
 /// <summary>Starts the owed hooks of every turn that ends before its last step.</summary>
 internal sealed class HookEnds(
@@ -25,12 +24,12 @@ internal sealed class HookEnds(
 
     public async Task OnEndingAsync(WorkflowInstance instance, CancellationToken cancellationToken)
     {
-        foreach (var claim in await book.HeldByAsync(instance.Id, cancellationToken))
-            await Runner.HandOverAsync(claim, HookClaim.Aborted, cancellationToken);
+        foreach (var owed in await book.HeldByAsync(instance.Id, cancellationToken))
+            await Runner.HandOverAsync(owed, OwedHook.Aborted, cancellationToken);
         if (instance.DefinitionId != RunDetachedHooks.Workflow)
             return;
 
-        // A claim is left only if a person has cancelled this run, or skipped its step.
+        // A reservation is left only if a person has cancelled this run, or skipped its step.
         var run = await instances.GetAsync(instance.Id, cancellationToken);
         var left = book.Find(RunDetail.Input(run, "Turn") ?? "");
         if (RunDetail.Input(run, "Phase") == HookPhase.After && left is { IsOver: true, IsAwaited: false })
@@ -40,8 +39,8 @@ internal sealed class HookEnds(
     public async Task ReleaseAsync(EndedBody body)
     {
         var held = await book.HeldByAsync(body.Root.WorkflowExecutionContext.Id, CancellationToken.None);
-        foreach (var claim in held.Where(one => !body.BusySubjects.Contains(one.Node)))
-            await Runner.HandOverAsync(claim, HookClaim.Aborted, CancellationToken.None);
+        foreach (var owed in held.Where(one => !body.BusySubjects.Contains(one.Node)))
+            await Runner.HandOverAsync(owed, OwedHook.Aborted, CancellationToken.None);
     }
 
     /// <summary>A skip waives only the second hooks whose failure the person has seen.</summary>
@@ -52,12 +51,12 @@ internal sealed class HookEnds(
 
         var node = Turn.NodeOf(context);
         var held = await book.HeldByAsync(context.WorkflowExecutionContext.Id, CancellationToken.None);
-        foreach (var claim in held.Where(one => node is null || one.Node == node))
+        foreach (var owed in held.Where(one => node is null || one.Node == node))
         {
-            if (claim is { IsOver: true, IsStuck: true, IsAwaited: true })
-                await Runner.WaiveAsync(claim, CancellationToken.None);
+            if (owed is { IsOver: true, IsStuck: true, IsAwaited: true })
+                await Runner.WaiveAsync(owed, CancellationToken.None);
             else
-                await Runner.HandOverAsync(claim, HookClaim.Aborted, CancellationToken.None);
+                await Runner.HandOverAsync(owed, OwedHook.Aborted, CancellationToken.None);
         }
     }
 
@@ -65,9 +64,9 @@ internal sealed class HookEnds(
     public async Task WaitForHandOversAsync(CancellationToken token)
     {
         var began = clock.GetTimestamp();
-        foreach (var claim in await book.ListAsync(token))
+        foreach (var owed in await book.ListAsync(token))
         {
-            while (await OutlivesRootAsync(claim.Holder, token) && clock.GetElapsedTime(began) < Patience)
+            while (await OutlivesRootAsync(owed.Holder, token) && clock.GetElapsedTime(began) < Patience)
                 await Task.Delay(Pause, clock, token);
         }
     }
@@ -75,10 +74,10 @@ internal sealed class HookEnds(
     /// <summary>A run ends even if its handlers fail, so the periodic check tries again.</summary>
     public async Task HandOverOrphansAsync(CancellationToken token)
     {
-        foreach (var claim in await book.ListAsync(token))
+        foreach (var owed in await book.ListAsync(token))
         {
-            if (await instances.FindAsync(claim.Holder, token) is not { FinishedAt: null })
-                await Runner.HandOverAsync(claim, HookClaim.Aborted, token);
+            if (await instances.FindAsync(owed.Holder, token) is not { FinishedAt: null })
+                await Runner.HandOverAsync(owed, OwedHook.Aborted, token);
         }
     }
 

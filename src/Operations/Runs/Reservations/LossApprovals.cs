@@ -1,15 +1,15 @@
 using Masterplan.Activities.Approvals;
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Approvals;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Approvals;
+using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Host.Clusters.Claims;
+namespace Masterplan.Operations.Runs.Reservations;
 
 /// <summary>Asks a person before a run gives up data that nobody has accepted.</summary>
 internal sealed class LossApprovals(
@@ -41,50 +41,87 @@ internal sealed class LossApprovals(
         if (approved.Count == 0 && started.CoversAll)
             return started;
 
-        var shown = LossConsent.Of(approved.SelectMany(approval => approval.Consequences));
-        return new([.. started.Digests ?? [], .. shown.Digests!]) { ListedAt = line[^1].CreatedAt };
+        // Up to 0.6.0, an approval had only the sentences of its losses.
+        var shown = approved.SelectMany(approval => approval.LossIds ?? approval.Consequences);
+        return started.With(shown) with { ListedAt = line[^1].CreatedAt };
     }
 
     public async Task RequireAsync(ClusterScope scope, DataLoss loss)
     {
         var (context, token) = (scope.Context, scope.CancellationToken);
-        if (await UnacceptedAsync(context.WorkflowExecutionContext.Id, scope.Cluster, loss, token) is not { } open)
+        var consent = await ConsentAsync(context.WorkflowExecutionContext.Id, scope.Cluster, token);
+        var open = consent.Uncovered(loss.Items);
+        if (open.Count == 0)
             return;
 
-        var line = await runs.WithAncestorsAsync(context.WorkflowExecutionContext.Id, token);
-        var operation = line.FindLast(run => Operation.Ids.Contains(run.DefinitionId));
-        var approval = await FindOrAskAsync(scope, open, operation);
+        var operation = await OperationOfAsync(context.WorkflowExecutionContext.Id, token);
+        var asker = operation?.Id ?? AskerOutsideOperations(scope, open);
+        var asked = (await book.ListAsync(scope.Cluster, token)).Where(approval => approval.Asker == asker).ToList();
+        var granted = asked.FindAll(approval => approval.Decision == Approval.Approved);
+        open = LossConsent.Of(granted.SelectMany(approval => approval.LossIds!)).Uncovered(open);
+        if (open.Count > 0)
+            throw await WaitOrStopAsync(scope, await FindOrAskAsync(scope, loss with { Items = open }, asker, operation), operation);
+
+        if (context.GetProperty<bool>(WaitsProperty))
+            await ContinueAsync(scope, DecisionOf(granted[0]));
+    }
+
+    /// <summary>The steps of a restore or a recovery ask for themselves, so that a recovery starts stopped masters at once.</summary>
+    public async Task<bool> AsksForPlanAsync(string instance, string cluster, CancellationToken cancellationToken)
+    {
+        if (!await secondPerson.IsDemandedAsync(cluster, cancellationToken))
+            return false;
+
+        var line = await runs.WithAncestorsAsync(instance, cancellationToken);
+        var operations = line.FindAll(run => Operation.Ids.Contains(run.DefinitionId) && !run.Does(Duties.ApplySpec));
+        if (operations is not [var own] || own.Id != instance || own.Does(Duties.RestoreData))
+            return false;
+
+        // The spec itself allows the work of its triggers, but nobody has seen a spec that such a run brings along.
+        var bringsSpec = own.Does(Duties.ConfigureCluster) || line.Exists(run => run.Does(Duties.ApplySpec));
+        return await secondPerson.OverrulesAsync(own, cluster, cancellationToken)
+            || (bringsSpec && await runs.IsUnconfirmedAsync(instance, cancellationToken));
+    }
+
+    public async Task RequirePlanAsync(ClusterScope scope)
+    {
+        var run = (await runs.WithAncestorsAsync(scope.Context.WorkflowExecutionContext.Id, scope.CancellationToken))[0];
+        var losses = await PlanOfAsync(run, scope.CancellationToken);
+        var subject = $"{Operation.Find(run.DefinitionId)!.Label}: accept the losses of cluster '{scope.Cluster}'";
+        await new DataLoss(subject, [.. losses.Where(loss => loss.NeedsSecondPerson)]).ConfirmAsync(scope);
+    }
+
+    public Task ExpireOutdatedAsync(string cluster, CancellationToken cancellationToken) =>
+        book.ExpireOutdatedAsync(cluster, cancellationToken);
+
+    /// <summary>A loop can restore the same backup twice, and loses other changes each time.</summary>
+    private static string AskerOutsideOperations(ClusterScope scope, List<Loss> losses) =>
+        losses.Exists(loss => loss.IsStoredData) ? scope.Run : scope.Execution;
+
+    private static string DecisionOf(Approval approval)
+    {
+        var person = approval.DecidedBy is null ? "" : $" by {approval.DecidedBy}";
+        return $"{approval.Decision}{person}. {approval.Reason}".TrimEnd();
+    }
+
+    /// <summary>The outermost one, whose parts share its answers.</summary>
+    private async Task<WorkflowInstance?> OperationOfAsync(string instance, CancellationToken token) =>
+        (await runs.WithAncestorsAsync(instance, token)).FindLast(run => Operation.Ids.Contains(run.DefinitionId));
+
+    private async Task<Exception> WaitOrStopAsync(ClusterScope scope, Approval approval, WorkflowInstance? operation)
+    {
+        var token = scope.CancellationToken;
         if (approval.Decision is null && await book.WhyVoidAsync(approval, token) is { } why)
             approval = await book.VoidAsync(approval, why, token);
 
-        if (approval.Decision is null)
-        {
-            await WaitForApproval.AnnounceAsync(context, approval, token);
-            var question = $"{approval.Subject}: {WaitForApproval.Advice(approval)}";
-            throw Wait(context, Progress.UntilCommand(question, scope.Tempo.ToCloud(Pause)));
-        }
+        if (approval.Decision == Approval.Approved)
+            return Wait(scope.Context, Progress.NotYet(DecisionOf(approval), TimeSpan.Zero));
+        if (approval.Decision is not null)
+            return await StopAsync(scope, operation, approval.Decision, DecisionOf(approval));
 
-        var person = approval.DecidedBy is null ? "" : $" by {approval.DecidedBy}";
-        var decision = $"{approval.Decision}{person}. {approval.Reason}".TrimEnd();
-        if (approval.Decision != Approval.Approved)
-            throw await StopAsync(scope, operation, approval.Decision, decision);
-
-        if (context.GetProperty<bool>(WaitsProperty))
-            await ContinueAsync(scope, decision);
-    }
-
-    /// <summary>A loss without items is the purpose of its operation, so whoever has started that has accepted it.</summary>
-    private async Task<DataLoss?> UnacceptedAsync(string instance, string cluster, DataLoss loss, CancellationToken token)
-    {
-        if (loss.Items.Count == 0)
-        {
-            var run = (await runs.WithAncestorsAsync(instance, token))[0];
-            var asks = await runs.IsUnconfirmedAsync(instance, token) || await secondPerson.OverrulesAsync(run, cluster, token);
-            return asks ? loss : null;
-        }
-
-        var consent = await ConsentAsync(instance, cluster, token);
-        return consent.Uncovered(loss.Items) is [_, ..] items ? DataLoss.Of(loss.Subject, items) : null;
+        await WaitForApproval.AnnounceAsync(scope.Context, approval, token);
+        var question = $"{approval.Subject}: {WaitForApproval.Advice(approval)}";
+        return Wait(scope.Context, Progress.UntilCommand(question, scope.Tempo.ToCloud(Pause)));
     }
 
     private static NotYetException Wait(ActivityExecutionContext context, Progress progress)
@@ -94,7 +131,7 @@ internal sealed class LossApprovals(
         return new(progress.Waiting) { Progress = progress with { IsUnlimited = true } };
     }
 
-    /// <summary>A failed child would only suspend its operation, which would keep its claims.</summary>
+    /// <summary>A failed child would only suspend its operation, which would keep its reservations.</summary>
     private async Task<Exception> StopAsync(
         ClusterScope scope, WorkflowInstance? operation, string outcome, string decision)
     {
@@ -121,30 +158,25 @@ internal sealed class LossApprovals(
         DurableActivity.RenewDeadline(scope.Context);
     }
 
-    /// <summary>
-    /// Each approval covers the items that it lists, and the next one asks for the rest.
-    /// Outside an operation, each execution of a step asks for a loss without items.
-    /// </summary>
-    private async Task<Approval> FindOrAskAsync(ClusterScope scope, DataLoss loss, WorkflowInstance? operation)
+    /// <summary>Each approval covers the items that it has shown, and the next one asks for the rest.</summary>
+    private async Task<Approval> FindOrAskAsync(ClusterScope scope, DataLoss loss, string asker, WorkflowInstance? operation)
     {
-        var asker = operation?.Id ?? (loss.Items.Count == 0 ? scope.Execution : scope.Run);
         for (var key = asker + loss.Subject; ; key += "+")
         {
             var id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key)))[..8];
             if (await book.FindAsync(scope.Cluster, id, scope.CancellationToken) is not { } known)
-                return await AskAsync(scope, id, loss, operation);
+                return await AskAsync(scope, id, loss, asker, operation);
 
-            var unlisted = loss.Items.Where(item => !known.Plan.Contains(item, StringComparison.Ordinal)).ToList();
-            if (known.Decision != Approval.Approved || unlisted.Count == 0)
+            // It may have been approved a moment ago.
+            if (known.Decision != Approval.Approved || LossConsent.Of(known.LossIds ?? []).Uncovered(loss.Items).Count == 0)
                 return known;
-            loss = DataLoss.Of(loss.Subject, unlisted);
         }
     }
 
-    private async Task<Approval> AskAsync(ClusterScope scope, string id, DataLoss loss, WorkflowInstance? operation)
+    private async Task<Approval> AskAsync(ClusterScope scope, string id, DataLoss loss, string asker, WorkflowInstance? operation)
     {
         var (instance, token) = (scope.Context.WorkflowExecutionContext.Id, scope.CancellationToken);
-
+        var consequences = operation is null ? [] : await PlanOfAsync(operation, token);
         var approval = new Approval
         {
             Id = id,
@@ -152,9 +184,11 @@ internal sealed class LossApprovals(
             Run = scope.Run,
             Instance = instance,
             Step = scope.Step,
+            Asker = asker,
             Subject = loss.Subject,
-            Plan = loss.Text,
-            Consequences = operation is null ? [] : await LossesAsync(operation, token),
+            Plan = string.Join(' ', loss.Items),
+            Consequences = [.. consequences.Select(one => one.Text).Except(loss.Items.Select(one => one.Text))],
+            LossIds = [.. loss.Items.Concat(consequences).Select(one => one.Id).Distinct()],
             OnRejection = "A rejection stops the run.",
             ClusterState = await book.StateOfAsync(scope.Cluster, token),
             AskedAt = clock.GetUtcNow(),
@@ -163,17 +197,23 @@ internal sealed class LossApprovals(
         return await book.AddAsync(approval, token);
     }
 
-    /// <summary>The operation's command shows the same sentences.</summary>
-    private async Task<IReadOnlyList<string>> LossesAsync(WorkflowInstance run, CancellationToken token)
+    /// <summary>The operation's command shows the same losses.</summary>
+    private async Task<IReadOnlyList<Loss>> PlanOfAsync(WorkflowInstance run, CancellationToken token)
     {
         try
         {
-            return await Operation.Find(run.DefinitionId)!
-                .LossesAsync(new(services, RunInput.Of(run), token));
+            var plans = services.GetRequiredService<IOperationPlans>();
+            return await plans.LossesAsync(Operation.Find(run.DefinitionId)!, RunInput.Of(run), token);
         }
         catch (Exception fault) when (ClusterFaults.IsOfOneCluster(fault, token))
         {
-            return [$"Further losses are not known: {fault.Message}"];
+            return [Loss.Unknown($"Further losses are not known: {fault.Message}")];
         }
     }
+}
+
+/// <summary>A plan needs the list of active runs, so plans are a higher layer.</summary>
+internal interface IOperationPlans
+{
+    Task<IReadOnlyList<Loss>> LossesAsync(Operation operation, RunInput input, CancellationToken cancellationToken);
 }

@@ -5,7 +5,7 @@ using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Execution;
 using Microsoft.EntityFrameworkCore;
 
-namespace Masterplan.Host.Clusters.Claims;
+namespace Masterplan.Operations.Runs.Reservations;
 
 /// <summary>
 /// Forgets a run's moved workloads with the run, and notes those whose interruption a person accepts.

@@ -1,9 +1,8 @@
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Runs;
+using Masterplan.Operations.Access;
 using Masterplan.Runtime.Execution;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Claims;
+namespace Masterplan.Operations.Runs.Reservations;
 
 /// <summary>A recovery repeats its cancel until the run has ended. It cannot wait long for a clean-up.</summary>
 internal sealed class OwnCancels(IWorkflowInstances instances, IWorkflowRuntime runtime, AuditLog audit)

@@ -1,41 +1,41 @@
 using k8s.Models;
-using Masterplan.Activities.Claims;
+using Masterplan.Activities.Drains;
 using Masterplan.Activities.Drills;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Rotation;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Execution;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Claims;
+namespace Masterplan.Operations.Runs.Reservations;
 
-/// <summary>Ends a run's claims with the run, and starts the cleanup. No workflow can lack it.</summary>
+/// <summary>Ends a run's reservations with the run, and starts the cleanup. No workflow can lack it.</summary>
 internal sealed class RunEnds(
     IServiceProvider services,
     IWorkflowInstances instances,
     ClusterRegistry registry,
-    ClaimBook claims,
+    ReservationBook reservations,
     RecordWriter writer,
     DisruptionLock locks,
     DrainLeftovers leftovers,
     ChangeLog changes,
     ILogger<RunEnds> log)
-    : IWorkflowCancellationHandler, IActivitySkipHandler, IUnclaimedChanges
+    : IWorkflowCancellationHandler, IActivitySkipHandler, IUnreservedChanges
 {
     /// <summary>Resolved on use: it needs node connections, which a host without a cloud lacks.</summary>
     private RunCleanup Cleanup => services.GetRequiredService<RunCleanup>();
 
     public async Task OnCancellingAsync(WorkflowInstance instance, CancellationToken cancellationToken)
     {
-        await NodeClaim.EndAllAsync(writer, instance.Id, cancellationToken);
+        await NodeReservation.EndAllAsync(writer, instance.Id, cancellationToken);
         if (!MayHoldLocks(instance))
         {
             await UndoChildAsync(instance, cancellationToken);
@@ -62,7 +62,7 @@ internal sealed class RunEnds(
         var holdsLock = MayHoldLocks(instance) && await locks.IsHeldByAsync(instance.Id, cancellationToken);
         var isOfNode = instance is { ParentInstanceId: not null, Name: not null };
         if (isOfNode)
-            await NodeClaim.EndAllAsync(writer, instance.Id, cancellationToken);
+            await NodeReservation.EndAllAsync(writer, instance.Id, cancellationToken);
         try
         {
             if (holdsLock)
@@ -78,7 +78,7 @@ internal sealed class RunEnds(
         var sweeps = IsOurs(instance) && Sweeps(instance.DefinitionId) && !instance.Does(Duties.ApplySpec);
         if (sweeps && instance.CorrelationId is { } cluster)
         {
-            ControlPlaneClaim.Release(claims, cluster, instance.Id);
+            ControlPlaneReservation.Release(reservations, cluster, instance.Id);
             await TryAsync(cluster, SweepAsync(instance, cluster, cancellationToken), cancellationToken);
         }
     }
@@ -94,11 +94,11 @@ internal sealed class RunEnds(
     public async Task UndoAsync(ClusterScope scope)
     {
         var api = await scope.AnyApiServerAsync();
-        await Cleanup.SweepAsync(scope, api, run => IsClaimedAsync(run, scope.CancellationToken));
+        await Cleanup.SweepAsync(scope, api, run => IsReservedInAsync(scope.Cluster, run, scope.CancellationToken));
     }
 
     /// <summary>A user's own workflow may succeed and leave a node cordoned on purpose.</summary>
-    public async Task<bool> IsClaimedAsync(string id, CancellationToken cancellationToken)
+    public async Task<bool> IsReservedAsync(string id, CancellationToken cancellationToken)
     {
         if (await instances.FindAsync(id, cancellationToken) is not { } run)
             return false;
@@ -118,8 +118,19 @@ internal sealed class RunEnds(
                 return;
 
             var nodes = await api.NodesAsync(token);
-            await RunCleanup.PreviewAsync(preview, nodes, run => IsClaimedAsync(run, token));
+            var extras = await scope.Service<DrainRecords>().ReplicasAsync(spec.Name, token);
+            await RunCleanup.PreviewAsync(preview, nodes, extras, run => IsReservedInAsync(spec.Name, run, token));
         }
+    }
+
+    /// <summary>A backup from the middle of a run has cordons that the run has removed before its end.</summary>
+    private async Task<bool> IsReservedInAsync(string cluster, string id, CancellationToken token)
+    {
+        if (!await IsReservedAsync(id, token))
+            return false;
+
+        var run = await instances.FindAsync(id, token);
+        return LastRestore.Find(reservations, cluster)?.HasUndone(run?.FinishedAt) != true;
     }
 
     private static bool IsOurs(WorkflowInstance run) => ClusterWorkflows.Ids.Contains(run.DefinitionId);
@@ -153,15 +164,15 @@ internal sealed class RunEnds(
         if (await scope.FindApiServerAsync() is not { } api)
             return;
 
-        await Cleanup.SweepAsync(scope, api, IsClaimedByAnotherAsync);
+        await Cleanup.SweepAsync(scope, api, IsReservedByAnotherAsync);
         if (ending.Does(Duties.RestoreData))
         {
             await DropOldTrust.DropAsync(scope);
             await Cleanup.SweepRestoredAsync(scope, api);
         }
 
-        async Task<bool> IsClaimedByAnotherAsync(string run) =>
-            run != ending.Id && await IsClaimedAsync(run, token);
+        async Task<bool> IsReservedByAnotherAsync(string run) =>
+            run != ending.Id && await IsReservedInAsync(cluster, run, token);
     }
 
     /// <summary>An ending run cannot wait for pods and instances, so another run removes the rest.</summary>
@@ -173,7 +184,7 @@ internal sealed class RunEnds(
         var mayHaveCancelledCleanup = ClusterWorkflows.FootprintOf(run.DefinitionId).Takes != Parts.None;
         foreach (var cluster in run.Tags.Append(run.CorrelationId).OfType<string>().Distinct())
         {
-            await NodeClaim.EndAllAsync(writer, run.Id, token);
+            await NodeReservation.EndAllAsync(writer, run.Id, token);
             var isUndone = await leftovers.TryUndoAsync(cluster, run.Id, token);
             if (isUndone && !(mayHaveCancelledCleanup && await leftovers.HasSparesAsync(cluster, token)))
                 continue;
@@ -186,7 +197,7 @@ internal sealed class RunEnds(
                 Name = name,
                 IdempotencyKey = $"{name} after {run.Id}",
             };
-            await services.GetRequiredService<IWorkflowRuntime>().StartAsync(request, token);
+            await services.GetRequiredService<IOwedRuns>().StartOwedAsync(request, token);
         }
     }
 

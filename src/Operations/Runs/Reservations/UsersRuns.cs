@@ -1,12 +1,11 @@
-using Masterplan.Activities.Claims;
+using Masterplan.Activities.Approvals;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Records.Claims;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Runbooks;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.LoadBalancers;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runs;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Activities.Scheduling;
 using Masterplan.Runtime.Authoring;
@@ -15,14 +14,18 @@ using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Execution.Triggers;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Claims;
+namespace Masterplan.Operations.Runs.Reservations;
 
 /// <summary>
 /// A user's own workflow declares neither a footprint nor a cluster. The arbiter finds its runs by their
-/// claims. People find them by their tags, which name the clusters that they have worked on.
+/// reservations. People find them by their tags, which name the clusters that they have worked on.
 /// </summary>
 internal sealed class UsersRuns(
-    IServiceProvider services, IWorkflowInstances instances, DisruptionLock disruptionLock, ClaimBook claims)
+    IServiceProvider services,
+    IWorkflowInstances instances,
+    DisruptionLock disruptionLock,
+    ReservationBook reservations,
+    SteeringLimits limits)
     : IUsersRuns
 {
     /// <summary>An input of the runs that triggers and hooks start, directly or through a step.</summary>
@@ -30,15 +33,16 @@ internal sealed class UsersRuns(
 
     private const int MostKept = 2_000;
 
+    /// <summary>The shipped workflows that look for work.</summary>
+    private static readonly string[] Watchers = [.. RunLine.MayIdle, WorkflowIds.LoadBalancers];
+
     /// <summary>Every attempt of every step reports its cluster.</summary>
     private readonly ConcurrentDictionary<(string Run, string Cluster), bool> _recorded = new();
 
     private readonly ConcurrentDictionary<string, bool> _admitted = new(StringComparer.Ordinal);
 
     public static bool Includes(WorkflowInstance run) =>
-        !ClusterWorkflows.Ids.Contains(run.DefinitionId)
-        && !RunLine.MayIdle.Contains(run.DefinitionId)
-        && run.DefinitionId != ServiceWatch.DefinitionId;
+        !ClusterWorkflows.Ids.Contains(run.DefinitionId) && !Watchers.Contains(run.DefinitionId);
 
     /// <summary>A person's own input of this name is a string.</summary>
     public static bool IsScheduled(WorkflowInstance run) =>
@@ -82,12 +86,21 @@ internal sealed class UsersRuns(
         _admitted[instance] = true;
     }
 
-    public string? RefusalOf(ActivityExecutionContext step, Func<string> cluster) =>
-        Caller.Of(step) is { Clusters: not null } starter ? starter.RefusalOf(cluster()) : null;
+    public string? RefusalOf(ActivityExecutionContext step, Func<string> cluster)
+    {
+        // The approver of one stage may let the run ask for the next stage, whose approver then brings other rights.
+        var onlyLeadsOn = step.Activity is WaitForApproval or ForEachCluster;
+        var rights = onlyLeadsOn ? Caller.Of(step.WorkflowExecutionContext) : RightsOf(step.WorkflowExecutionContext);
+        return rights?.Clusters is null ? null : rights.RefusalOf(cluster());
+    }
+
+    public Caller? RightsOf(WorkflowExecutionContext run) => limits.RightsOf(run.RootInstanceId, Caller.Of(run));
 
     /// <summary>For a run that continues the work of another one without being its child.</summary>
     public async Task<string?> StarterOfAsync(string run, CancellationToken cancellationToken) =>
-        await instances.FindAsync(run, cancellationToken) is { } found ? RunStarter.Of(found.Input) : null;
+        await instances.FindAsync(run, cancellationToken) is { } found
+            ? limits.RightsOf(found.RootInstanceId, Caller.Of(found))?.ToJson()
+            : null;
 
     public async Task<bool> IsChildAsync(string instance, CancellationToken cancellationToken)
     {
@@ -157,7 +170,7 @@ internal sealed class UsersRuns(
     /// <summary>The unfinished runs that hold the cluster's disruption lock, or have drained one of its nodes.</summary>
     public async Task<IEnumerable<WorkflowInstance>> ListAsync(string cluster, CancellationToken cancellationToken)
     {
-        var holders = DrainClaim.Of(claims, cluster).ConvertAll(drain => drain.Run);
+        var holders = DrainReservation.Of(reservations, cluster).ConvertAll(drain => drain.Run);
         if (await disruptionLock.FindAsync(cluster, cancellationToken) is { } holding)
             holders.Add(DisruptionLock.RunOf(holding.Owner));
         if (holders.Count == 0)

@@ -1,15 +1,14 @@
 using System.Text.Encodings.Web;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Incidents;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Runs.Incidents;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Execution;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Clusters.Webhooks;
+namespace Masterplan.Operations.Runs.Webhooks;
 
 /// <summary>Notifies a webhook through a run of its own, which is stored in the same transaction.</summary>
 internal sealed class RunWebhooks(IWorkflowInstances instances) : IRunAnnouncer
@@ -95,8 +94,9 @@ internal sealed record WebhookNotice(string Event, string Run, string Workflow, 
 
     private static string RemedyOf(WorkflowInstance run, Incident incident)
     {
-        var advice = IncidentRemedy.Of(incident, run.CorrelationId);
-        var others = IncidentRemedy.NeedsCancel([incident]) ? "" : "   (or skip, or cancel)";
+        var advice = RunRemedies.Of(incident, run.CorrelationId);
+        var alternatives = IncidentRemedy.MaySkip(incident) ? "   (or skip, or cancel)" : "   (or cancel)";
+        var others = IncidentRemedy.NeedsCancel([incident]) ? "" : alternatives;
         return Hints.Apply($"{advice} {IncidentRemedy.Closing(incident)} {run.Id}{others}");
     }
 

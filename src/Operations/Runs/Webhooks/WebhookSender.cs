@@ -3,7 +3,7 @@ using Masterplan.Activities.Steps;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Authoring;
 
-namespace Masterplan.Host.Clusters.Webhooks;
+namespace Masterplan.Operations.Runs.Webhooks;
 
 internal sealed class WebhookSender : IWebhookSender, IDisposable
 {

@@ -41,8 +41,12 @@ public static class Selectors
             "notin" => labels.Text(key) is not { } value || !values.Contains(value),
             "exists" => labels.Text(key) is not null,
             "doesnotexist" => labels.Text(key) is null,
+            "gt" => Integer(labels.Text(key)) > Integer(values.FirstOrDefault()),
+            "lt" => Integer(labels.Text(key)) < Integer(values.FirstOrDefault()),
             _ => false,
         };
+
+    private static long? Integer(string? text) => long.TryParse(text, out var number) ? number : null;
 
     private static Func<JsonObject?, bool> LabelTerm(string term)
     {

@@ -91,11 +91,15 @@ public sealed class JobController(ApiCluster cluster)
     {
         var template = job.At("spec", "template")!.DeepClone().AsObject();
         var labels = template.Make("metadata", "labels").Clone();
-        labels["job-name"] = job.Name();
+        foreach (var prefix in new[] { "", "batch.kubernetes.io/" })
+            (labels[$"{prefix}job-name"], labels[$"{prefix}controller-uid"]) = (job.Name(), job.Uid());
         if (AdmissionWebhooks.RefusePod(cluster, job.Namespace(), labels))
             return null;
         var owner = Json.Of(("apiVersion", "batch/v1"), ("kind", "Job"), ("name", job.Name()), ("uid", job.Uid()), ("controller", true));
         var metadata = Json.Of(("generateName", $"{job.Name()}-"), ("labels", labels), ("ownerReferences", new JsonArray(owner)));
+        if (template.At("metadata", "annotations") is { } annotations)
+            metadata["annotations"] = annotations.DeepClone();
+
         var pod = Json.Of(("metadata", metadata), ("spec", template.Make("spec").Clone()));
         return PodAdmission.TryCreate(cluster, job, pod);
     }

@@ -77,19 +77,22 @@ public sealed class ReplicaControllers(ApiCluster cluster)
             ("Progressing", true, "NewReplicaSetAvailable"));
     }
 
-    /// <summary>So many old pods make room for new ones that fit on no node.</summary>
+    /// <summary>So many old pods make room for new ones that fit on no node, or that wait for the volumes of the old ones.</summary>
     private long Yielding(JsonObject deployment, JsonObject current, long wanted)
     {
-        var conditions = Owned("pods", current).SelectMany(pod => pod.Items("status", "conditions"));
-        if (!conditions.Any(condition => condition.Text("reason") == "Unschedulable"))
-            return 0;
         if (deployment.Text("spec", "strategy", "type") == "Recreate")
             return wanted;
+        if (!Owned("pods", current).Exists(IsBlocked))
+            return 0;
 
         var most = deployment.Text("spec", "strategy", "rollingUpdate", "maxUnavailable") ?? "25%";
         var number = int.TryParse(most.TrimEnd('%'), out var parsed) ? parsed : 0;
         return most.EndsWith('%') ? wanted * number / 100 : number;
     }
+
+    private bool IsBlocked(JsonObject pod) =>
+        pod.Items("status", "conditions").Any(condition => condition.Text("reason") == "Unschedulable")
+        || (pod.NodeName() is not null && !Budgets.IsReady(pod) && !VolumeDriver.HasVolumes(cluster, pod));
 
     private JsonObject CreateReplicaSet(JsonObject deployment, string name, string hash, long replicas)
     {
@@ -122,15 +125,18 @@ public sealed class ReplicaControllers(ApiCluster cluster)
     private void StatefulSet(JsonObject set)
     {
         var wanted = (int)(set.Number("spec", "replicas") ?? 1);
+        var first = (int)(set.Number("spec", "ordinals", "start") ?? 0);
         var pods = Owned("pods", set);
-        for (var n = 0; n < wanted; n++)
+        var names = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var ordinal in Enumerable.Range(first, Math.Max(0, wanted)))
         {
-            var name = $"{set.Name()}-{n}";
+            var name = $"{set.Name()}-{ordinal}";
+            names.Add(name);
             if (cluster.Objects.Find("pods", set.Namespace(), name) is null)
-                CreatePod(set, Json.Of(("name", name)), spec => Claim(set, name, spec));
+                CreateMember(set, name, ordinal);
         }
 
-        foreach (var surplus in pods.Where(p => int.Parse(p.Name()[(set.Name().Length + 1)..]) >= wanted))
+        foreach (var surplus in pods.Where(pod => !names.Contains(pod.Name())))
             cluster.Objects.Delete("pods", surplus);
         var ready = pods.Count(Budgets.IsReady);
         SetStatus("statefulsets", set,
@@ -138,20 +144,38 @@ public sealed class ReplicaControllers(ApiCluster cluster)
                 ("availableReplicas", ready), ("updatedReplicas", pods.Count), ("currentReplicas", pods.Count)));
     }
 
-    /// <summary>Claims outlive their pod.</summary>
-    private void Claim(JsonObject set, string pod, JsonObject spec)
+    private void CreateMember(JsonObject set, string name, int ordinal)
     {
-        foreach (var template in set.Items("spec", "volumeClaimTemplates"))
+        var labels = Json.Of(("statefulset.kubernetes.io/pod-name", name), ("apps.kubernetes.io/pod-index", $"{ordinal}"));
+        CreatePod(set, Json.Of(("name", name), ("labels", labels)), spec =>
         {
-            var name = $"{template.Name()}-{pod}";
-            if (cluster.Objects.Find("persistentvolumeclaims", set.Namespace(), name) is null)
-                cluster.Objects.Create("persistentvolumeclaims", set.Namespace(),
-                    Json.Of(("metadata", Json.Of(("name", name))), ("spec", template.At("spec")?.DeepClone()),
-                        ("status", Json.Of(("phase", "Pending")))));
-            if (spec["volumes"] is not JsonArray volumes)
-                spec["volumes"] = volumes = [];
-            volumes.Add(Json.Of(("name", template.Name()), ("persistentVolumeClaim", Json.Of(("claimName", name)))));
+            spec["hostname"] = name;
+            if (set.Text("spec", "serviceName") is { } service)
+                spec["subdomain"] = service;
+
+            // A claim template replaces the pod's volume of the same name.
+            var claimed = set.Items("spec", "volumeClaimTemplates").Select(template => Claim(set, template, name));
+            var volumes = claimed.Concat(spec.Items("volumes").Select(volume => volume.Clone())).DistinctBy(volume => volume.Text("name"));
+            if (Json.ArrayOrNothing(volumes.ToList()) is { } all)
+                spec["volumes"] = all;
+        });
+    }
+
+    /// <summary>Returns the pod's volume. The claim outlives its pod.</summary>
+    private JsonObject Claim(JsonObject set, JsonObject template, string pod)
+    {
+        var name = $"{template.Name()}-{pod}";
+        if (cluster.Objects.Find("persistentvolumeclaims", set.Namespace(), name) is null)
+        {
+            var metadata = Json.Of(("name", name), ("annotations", template.At("metadata", "annotations")?.DeepClone()));
+            foreach (var (key, value) in template.Map("metadata", "labels").Concat(set.Map("spec", "selector", "matchLabels")))
+                metadata.Make("labels")[key] = value;
+
+            var claim = Json.Of(("metadata", metadata), ("spec", template["spec"]?.DeepClone()), ("status", Json.Of(("phase", "Pending"))));
+            cluster.Objects.Create("persistentvolumeclaims", set.Namespace(), claim);
         }
+
+        return Json.Of(("name", template.Name()), ("persistentVolumeClaim", Json.Of(("claimName", name))));
     }
 
     private void DaemonSet(JsonObject set)
@@ -170,8 +194,8 @@ public sealed class ReplicaControllers(ApiCluster cluster)
         var names = nodes.Select(n => n.Name()).ToHashSet();
         var stale = pods.Where(p => p.Text("metadata", "labels", "controller-revision-hash") != hash).ToList();
         var allReady = pods.Count >= nodes.Count && pods.TrueForAll(Budgets.IsReady);
-        foreach (var gone in pods.Where(p => !names.Contains(p.NodeName() ?? "")).Concat(allReady ? stale.Take(1) : [])
-            .DistinctBy(p => p.Uid()))
+        var replaced = allReady ? stale.Take(1) : stale.Where(CannotStart);
+        foreach (var gone in pods.Where(p => !names.Contains(p.NodeName() ?? "")).Concat(replaced).DistinctBy(p => p.Uid()))
             cluster.Objects.Delete("pods", gone);
         var ready = pods.Count(Budgets.IsReady);
         SetStatus("daemonsets", set, Json.Of(
@@ -184,12 +208,18 @@ public sealed class ReplicaControllers(ApiCluster cluster)
             ("numberMisscheduled", 0)));
     }
 
+    /// <summary>Such a pod serves nobody, so a DaemonSet replaces it without waiting for the others.</summary>
+    private static bool CannotStart(JsonObject pod) => pod.ContainerStatuses()
+        .Any(container => container.Text("state", "waiting", "reason") is not (null or "ContainerCreating" or "PodInitializing"));
+
     private static void Tolerate(JsonObject spec)
     {
         if (spec["tolerations"] is not JsonArray list)
             spec["tolerations"] = list = [];
         foreach (var key in new[] { "not-ready", "unreachable", "disk-pressure", "memory-pressure", "pid-pressure", "unschedulable" })
             list.Add(Json.Of(("key", "node.kubernetes.io/" + key), ("operator", "Exists")));
+        if (spec.Flag("hostNetwork"))
+            list.Add(Json.Of(("key", "node.kubernetes.io/network-unavailable"), ("operator", "Exists")));
     }
 
     private void CreatePod(JsonObject owner, JsonObject metadata, Action<JsonObject> adjust)

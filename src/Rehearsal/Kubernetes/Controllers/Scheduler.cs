@@ -36,7 +36,8 @@ public sealed class Scheduler(ApiCluster cluster)
     private static bool Matches(JsonNode? term, JsonObject node)
     {
         var labels = node.At("metadata", "labels") as JsonObject;
-        return term.Items("matchFields").All(field => field.Texts("values").Contains(node.Name()))
+        return term.Items("matchFields")
+                .All(field => field.Texts("values").Contains(node.Name()) == (field.Text("operator") != "NotIn"))
             && term.Items("matchExpressions")
                 .All(e => Selectors.Holds(labels, e.Text("key") ?? "", e.Text("operator") ?? "", [.. e.Texts("values")]));
     }
@@ -47,8 +48,8 @@ public sealed class Scheduler(ApiCluster cluster)
             .Sum(term => term.Number("weight") ?? 0);
 
     private static bool Tolerates(JsonObject toleration, string? key, string? effect, string? value) =>
-        (toleration.Text("effect") is null || toleration.Text("effect") == effect)
-        && (toleration.Text("key") is null
+        (toleration.Text("effect") is null or "" || toleration.Text("effect") == effect)
+        && (toleration.Text("key") is null or ""
             || (toleration.Text("key") == key
                 && (toleration.Text("operator") == "Exists" || (toleration.Text("value") ?? "") == (value ?? ""))));
 

@@ -17,9 +17,10 @@ public sealed class VolumeDriver(ApiCluster cluster)
     private readonly ConcurrentDictionary<string, DateTimeOffset> _unwantedSince = new(StringComparer.Ordinal);
     private readonly VolumeSnapshots _snapshots = new(cluster);
 
-    /// <summary>Containers start only after all volumes are attached to their node.</summary>
+    /// <summary>Containers start only after all volumes of the driver are attached to their node.</summary>
     public static bool HasVolumes(ApiCluster cluster, JsonObject pod) =>
         Claims(pod).Select(name => cluster.Objects.Find("persistentvolumeclaims", pod.Namespace(), name).Text("spec", "volumeName"))
+            .Where(volume => !IsOwnVolume(cluster.Objects.Find("persistentvolumes", "", volume ?? "")))
             .All(volume => cluster.Objects.List("volumeattachments")
                 .Any(a => a.Text("spec", "source", "persistentVolumeName") == volume && a.NodeName() == pod.NodeName()
                     && a.Flag("status", "attached")));
@@ -30,6 +31,7 @@ public sealed class VolumeDriver(ApiCluster cluster)
     public async Task ReconcileAsync()
     {
         MarkLostClaims();
+        BindOwnVolumes();
 
         // Kubelets keep the CSINodes, also while the controller is away.
         if (cluster.Objects.Find("daemonsets", "kube-system", "exoscale-csi-node") is not null)
@@ -69,6 +71,37 @@ public sealed class VolumeDriver(ApiCluster cluster)
             cluster.Objects.ChangeStatus("persistentvolumeclaims", claim, value => value["status"] = Json.Of(("phase", "Lost")));
     }
 
+    /// <summary>A volume of the user's, such as a local disk or an NFS share, which needs no driver.</summary>
+    private static bool IsOwnVolume(JsonObject? volume) => volume is not null && volume.Text("spec", "csi", "driver") != Driver;
+
+    private static bool Suits(JsonObject volume, JsonObject claim, string storageClass) =>
+        volume.At("spec", "claimRef") is null
+        && !volume.IsEnding()
+        && (volume.Text("spec", "storageClassName") ?? "") == storageClass
+        && !claim.Texts("spec", "accessModes").Except(volume.Texts("spec", "accessModes")).Any()
+        && volume.Amount("spec", "capacity", "storage") >= claim.Amount("spec", "resources", "requests", "storage")
+        && (claim.At("spec", "selector") is null || Selectors.Matches(claim.At("spec", "selector"), volume));
+
+    private static bool IsDefault(JsonObject storageClass) =>
+        storageClass.Text("metadata", "annotations", "storageclass.kubernetes.io/is-default-class") == "true";
+
+    /// <summary>A claim gets the volume that it names, or else the smallest one that suits it.</summary>
+    private void BindOwnVolumes()
+    {
+        var pending = cluster.Objects.List("persistentvolumeclaims").Where(claim => claim.Text("status", "phase") is null or "Pending");
+        foreach (var claim in pending.ToList())
+        {
+            var named = claim.Text("spec", "volumeName") ?? ReservedFor(claim)?.Name();
+            var storageClass = claim.Text("spec", "storageClassName")
+                ?? cluster.Objects.List("storageclasses").FirstOrDefault(IsDefault)?.Name();
+            var volume = cluster.Objects.List("persistentvolumes")
+                .Where(IsOwnVolume)
+                .Where(one => named is null ? Suits(one, claim, storageClass ?? "") : one.Name() == named)
+                .MinBy(one => one.Amount("spec", "capacity", "storage"));
+            Bind(claim, volume);
+        }
+    }
+
     private ExoscaleApi? Connect()
     {
         var secret = cluster.Objects.Find("secrets", "kube-system", "exoscale-credentials");
@@ -97,9 +130,7 @@ public sealed class VolumeDriver(ApiCluster cluster)
         var classes = cluster.Objects.List("storageclasses").Where(c => c.Text("provisioner") == Driver);
         var wanted = claim.Text("spec", "storageClassName");
         if (claim.Text("status", "phase") == "Bound"
-            || classes.FirstOrDefault(
-                c => wanted is null ? c.Text("metadata", "annotations", "storageclass.kubernetes.io/is-default-class") == "true"
-                    : c.Name() == wanted) is not { } found)
+            || classes.FirstOrDefault(c => wanted is null ? IsDefault(c) : c.Name() == wanted) is not { } found)
             return;
         var size = claim.Gib("spec", "resources", "requests", "storage");
         var source = claim.At("spec", "dataSource") ?? claim.At("spec", "dataSourceRef");

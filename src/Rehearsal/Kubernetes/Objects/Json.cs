@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Kubernetes;
 
 namespace Masterplan.Rehearsal.Kubernetes.Objects;
@@ -21,9 +22,25 @@ public static class Json
         node.At(path) is JsonValue value ? value.TryGetValue<long>(out var n) ? n
             : value.TryGetValue<int>(out var i) ? i : value.TryGetValue<double>(out var d) ? (long)d : null : null;
 
-    /// <summary>Reads a size in whole GiB. Other units count as none.</summary>
-    public static int Gib(this JsonNode? node, params ReadOnlySpan<string> path) =>
-        node.Text(path) is [.. var number, 'G', 'i'] && int.TryParse(number, out var size) ? size : 0;
+    /// <summary>Reads a size of whole GiB, in any unit. Other sizes count as none.</summary>
+    public static int Gib(this JsonNode? node, params ReadOnlySpan<string> path)
+    {
+        var size = node.Amount(path) / (1 << 30);
+        return decimal.IsInteger(size) && size is > 0 and <= int.MaxValue ? (int)size : 0;
+    }
+
+    /// <summary>A quantity such as 500Mi. Zero if it is missing or malformed.</summary>
+    public static decimal Amount(this JsonNode? node, params ReadOnlySpan<string> path)
+    {
+        try
+        {
+            return new ResourceQuantity(node.Text(path) ?? "0").ToDecimal();
+        }
+        catch (Exception malformed) when (malformed is FormatException or ArgumentException or OverflowException)
+        {
+            return 0;
+        }
+    }
 
     public static bool Flag(this JsonNode? node, params ReadOnlySpan<string> path) =>
         node.At(path) is JsonValue value && value.TryGetValue<bool>(out var flag) && flag;

@@ -72,7 +72,7 @@ public static class Binaries
         }
 
         return OfTheSystem.Any(p => path.StartsWith(p, StringComparison.Ordinal))
-            ? Path.GetFileName(path) is "containerd" ? "2.2.5" : "3.5.16"
+            ? Path.GetFileName(path) is "containerd" ? "2.3.5" : "3.5.16"
             : throw new RefusalException($"Failed to locate executable {path}: No such file or directory", CannotExecute);
     }
 }

@@ -85,22 +85,12 @@ internal sealed class HttpValues(ActivityExecutionContext context, IStepSecrets?
 
     private object ValueOf(ValueReference reference)
     {
-        _hasUsedSecret |= reference.IsSecret && secrets is not null;
-        var value = reference.Source switch
-        {
-            "input" => context.GetWorkflowInput<object>(reference.Name),
-            "variable" => context.GetVariable(reference.Name),
-            "output" => OutputOf(reference),
-            _ => secrets?.Expand(context, $"{reference}") ?? $"{reference}",
-        };
-        return value ?? throw new FaultException(
-            "NoValue", "HTTP", "Request", $"The {reference.Source} '{reference.Name}' has no value in this run.");
-    }
+        if (!reference.IsSecret || secrets is null)
+            return context.ValueOf(reference);
 
-    private object OutputOf(ValueReference reference) =>
-        context.TryGetReferredOutput(reference.Name, out var value, out var fault)
-            ? value
-            : throw new FaultException("NoValue", "HTTP", "Request", fault);
+        _hasUsedSecret = true;
+        return secrets.Expand(context, $"{reference}");
+    }
 }
 
 /// <summary>The host's stored secrets, as the steps of one run may use them.</summary>

@@ -22,7 +22,7 @@ internal sealed record OutputPath(string Step, string Output, string[] Fields)
     public static IEnumerable<string> WrittenTexts(ActivityNode step) =>
         from descriptor in step.Descriptor.Inputs
         let expression = (descriptor.Of(step.Activity) as Input)?.Expression
-        where expression is { Type: "Literal" or "Object", Value: string or IEnumerable }
+        where expression is { Type: "Literal" or "Object" or Expression.Template or Expression.JsonTemplate, Value: string or IEnumerable }
         select expression.Value as string ?? Values.JsonOf(expression.Value);
 
     /// <summary>By id, else by name, else by the text that the designer shows.</summary>

@@ -77,6 +77,11 @@ internal sealed record PublishedEvent(string Name, string? CorrelationId, string
 
     /// <summary>The <see cref="RunStarter"/> of the runs that the event starts.</summary>
     public string? Starter { get; init; }
+
+    /// <summary>The only runs that the event may continue. Null allows all.</summary>
+    public IReadOnlyList<string>? Audience { get; init; }
+
+    public bool MayContinue(string run) => Audience?.Contains(run) ?? true;
 }
 
 /// <summary>UTC ticks sort correctly in both databases.</summary>
@@ -101,7 +106,7 @@ internal enum WorkItemKind
     /// <summary>A dispatched run has ended. Resumes the activity execution <c>TargetId</c>.</summary>
     ChildEnded,
 
-    /// <summary>Runs the faulted activity execution <c>TargetId</c> again, or all of them. A payload names the version.</summary>
+    /// <summary>Runs the faulted activity execution <c>TargetId</c> again, or all of them. A payload has a version or inputs.</summary>
     Retry,
 
     /// <summary>Completes the faulted activity execution <c>TargetId</c>, or all of them.</summary>

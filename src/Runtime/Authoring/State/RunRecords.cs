@@ -31,4 +31,12 @@ public sealed record Incident(string Id, string InstanceId, string RootInstanceI
     /// <summary>While the incident is open: the published version of its workflow, if that is newer than the run's.</summary>
     [System.ComponentModel.DataAnnotations.Schema.NotMapped]
     public int? NewerVersion { get; init; }
+
+    /// <summary>While the incident is open: the workflow of its outermost run.</summary>
+    [System.ComponentModel.DataAnnotations.Schema.NotMapped]
+    public string? RootWorkflow { get; init; }
+
+    /// <summary>While the incident is open: why its step cannot be skipped. Null if it can.</summary>
+    [System.ComponentModel.DataAnnotations.Schema.NotMapped]
+    public string? SkipRefusal { get; init; }
 }

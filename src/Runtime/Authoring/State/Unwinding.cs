@@ -17,7 +17,7 @@ internal sealed record Unwinding
     public IReadOnlyList<AbandonedBody> Bodies { get; init; } = [];
 }
 
-/// <summary>An execution whose body has ended early. The programs of its steps are stopped first, and its claims end last.</summary>
+/// <summary>An execution whose body has ended early. The programs of its steps are stopped first, and its reservations end last.</summary>
 internal sealed record AbandonedBody(string Id, string NodeId, IReadOnlyList<string> Steps);
 
 internal enum CleanUpPhase

@@ -30,6 +30,20 @@ public sealed partial class DrawnExpression(DrawnStep step, string input, JsonOb
         let output = call.Groups["default"].Success ? "Result" : call.Groups["output"].Value
         select (call.Groups["step"].Value, output.Length > 0 ? output : null);
 
+    /// <summary>Whether it reads this input of the workflow.</summary>
+    public bool ReadsInput(string name) => Type == "Input"
+        ? NamesOf(ChosenVariable()).Append(Text).Contains(name)
+        : ReadsInput(Text, IsJavaScript || Type is "CSharp" or "Liquid", name);
+
+    /// <summary>For a script, or for a text with references.</summary>
+    internal static bool ReadsInput(string text, bool isScript, string name)
+    {
+        if (!isScript)
+            return text.Contains($"${{input:{name}}}", StringComparison.Ordinal);
+
+        return InputUse().Matches(text).Any(use => use.Groups["name"].Value.Equals(name, StringComparison.OrdinalIgnoreCase));
+    }
+
     internal IEnumerable<string> AssignedVariables => NamesOf(Assignment());
 
     internal static string VariableKey(string name) => $"variable:{name}";
@@ -64,6 +78,13 @@ public sealed partial class DrawnExpression(DrawnStep step, string input, JsonOb
         | \{(?>[^\w{}]|(?<name>\w+))*\}\s*=\s*variables\b
         """, RegexOptions.IgnoreCase | RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex VariableUse();
+
+    [GeneratedRegex("""
+        \b(input\[|getInput\s*\()\s*(?<quote>["'`])(?<name>.*?)\k<quote>
+        | \binputs?\??\.(?<name>\w+)
+        | \bget(?<name>\w+)\s*\(
+        """, RegexOptions.IgnoreCase | RegexOptions.IgnorePatternWhitespace)]
+    private static partial Regex InputUse();
 
     [GeneratedRegex(@"\b(?<name>get\w+)\s*\(", RegexOptions.IgnoreCase)]
     private static partial Regex Getter();

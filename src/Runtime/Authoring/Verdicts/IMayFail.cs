@@ -12,7 +12,7 @@ public interface IMayFail
 #pragma warning restore CA1716
 
     /// <summary>The cordons and locks of such a step end when it takes the port, as those of a body do.</summary>
-    bool TakesClaims => false;
+    bool TakesReservations => false;
 }
 
 /// <summary>A lock, a gate or a quorum check. Its fault is an incident, whatever is drawn around it.</summary>

@@ -23,6 +23,9 @@ public sealed record StepVerdict(string Good, params IReadOnlyList<string> Bad)
     /// <summary>Step types and workflow ids that get the verdict without an output.</summary>
     public IReadOnlyList<string> ReadBy { get; init; } = [];
 
+    /// <summary>Those in <see cref="ReadBy"/> ask the same question again, so a skip decides nothing for them.</summary>
+    public bool IsAskedAgain { get; init; }
+
     /// <summary>The bad outcomes after which the step also takes <c>Done</c>, as in Elsa.</summary>
     public IReadOnlyList<string> WithDone { get; init; } = [];
 

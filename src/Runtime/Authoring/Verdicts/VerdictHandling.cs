@@ -6,6 +6,7 @@ public sealed class VerdictHandling
     private readonly ILookup<string, string> _next;
     private readonly bool _mayAccept;
     private readonly bool _isCaught;
+    private readonly bool _isAskedAgain;
 
     public VerdictHandling(DrawnStep step, StepVerdict verdict)
     {
@@ -19,6 +20,7 @@ public sealed class VerdictHandling
         var uses = new VerdictUses(step, outputs);
         var isPassedOn = uses.IsReturned || IsReadElsewhere(step, verdict) || IsBaseline(step, verdict);
 
+        _isAskedAgain = verdict.IsAskedAgain && IsReadElsewhere(step, verdict);
         IsTested = isPassedOn || uses.IsTested;
         IsRead = IsTested || uses.IsRead;
         StoredIn = outputs.Select(output => output.Variable).FirstOrDefault(name => name is not null);
@@ -50,6 +52,20 @@ public sealed class VerdictHandling
     /// <summary>The bad outcomes that stop the run.</summary>
     public IReadOnlyList<string> Stopping =>
         [.. Verdict.Bad.Where(outcome => !_isCaught && OutcomesAfter(outcome, _mayAccept) is null)];
+
+    /// <summary>Null if a skip can take <c>Done</c> without standing in for the good outcome.</summary>
+    public string? SkipRefusal
+    {
+        get
+        {
+            if (Verdict.IsFinal)
+                return "Only an approval lets the run continue.";
+            if (Verdict.Good != StepVerdict.Done && Connects(Verdict.Good) && !Connects(StepVerdict.Done))
+                return $"Only its own result can take the port '{Verdict.Good}', and its port 'Done' is not connected.";
+
+            return IsTested && !_isAskedAgain ? "A later step decides by its result." : null;
+        }
+    }
 
     public bool Connects(string port) => _next.Contains(port);
 

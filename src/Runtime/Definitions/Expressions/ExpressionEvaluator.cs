@@ -13,6 +13,7 @@ internal sealed class ExpressionEvaluator(JavaScriptEngine javaScript, RuntimeOp
             {
                 "Literal" => ExpressionChecker.LiteralValue(expression.Value, returnType),
                 "Object" => ExpressionChecker.ObjectValue(expression.Value as string ?? Values.JsonOf(expression.Value), returnType),
+                Expression.Template or Expression.JsonTemplate => TextTemplate.Evaluate(expression, returnType, context),
                 "Variable" => Values.To(context.Get((Variable)expression.Value!), returnType),
                 "Input" =>
                     Values.To(context.ExpressionInput.TryGetValue((string)expression.Value!, out var value) ? value : null, returnType),
@@ -46,7 +47,9 @@ internal sealed class ExpressionEvaluator(JavaScriptEngine javaScript, RuntimeOp
     }
 
     private static string Shown(Expression expression) =>
-        expression is { Type: "JavaScript", Value: string text } ? $" `{(text.Length > 120 ? text[..120] + "…" : text)}`" : "";
+        expression is { Type: "JavaScript" or Expression.Template, Value: string text }
+            ? $" `{(text.Length > 120 ? text[..120] + "…" : text)}`"
+            : "";
 }
 
 public sealed class ExpressionException(string message, Exception? inner = null) : RuntimeException(message, inner);

@@ -15,7 +15,7 @@ internal static class ExpressionGlobals
     {
         var variables = new Dictionary<string, Lazy<object?>>();
         foreach (var block in context.VisibleBlocks())
-            variables.TryAdd(block.Variable.Name, new(() => convert(block.Get())));
+            variables.TryAdd(block.Variable.Name, new(() => convert(context.Read(block))));
 
         var inputs = new Dictionary<string, Lazy<object?>>();
         foreach (var (name, value) in context.ExpressionInput.Where(one => one.Value is not RawJson || text.Contains(one.Key)))

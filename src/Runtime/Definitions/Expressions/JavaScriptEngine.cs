@@ -42,7 +42,7 @@ internal sealed class JavaScriptEngine(RuntimeOptions options)
             if (hasDates)
                 ScriptDates.Define(engine);
 
-            var values = new ScriptValues(engine, options.ScriptMemory);
+            var values = new ScriptValues(engine, options.ScriptMemory) { Dictionaries = ScriptMembers.Define(engine, script) };
             var variables = new ScriptVariables(engine, values, context);
             JavaScriptGlobals.Define(engine, values, variables, context, script);
             if (setOutcomes is not null)

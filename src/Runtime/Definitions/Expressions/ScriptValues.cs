@@ -27,6 +27,9 @@ internal sealed class ScriptValues(Engine engine, long largestValue)
     private readonly Dictionary<JsValue, object> _exact = new(ReferenceEqualityComparer.Instance);
     private long _size;
 
+    /// <summary>The prototype with the members of a .NET dictionary. Null if the script names none.</summary>
+    public ObjectInstance? Dictionaries { get; init; }
+
     public static byte[] BytesOf(JsValue value) =>
         value is JsArray items && items.All(item => item.IsNumber() && item.AsNumber() is >= 0 and <= 255)
             ? [.. items.Select(item => (byte)item.AsNumber())]
@@ -37,7 +40,21 @@ internal sealed class ScriptValues(Engine engine, long largestValue)
 
     /// <summary>For inputs and outputs, which are plain data.</summary>
     public JsValue CopyOf(object? value) =>
-        value is RawJson raw ? new JsonParser(engine).Parse(raw.ToString()) : ToScript(Values.Plain(value));
+        WithMembers(value is RawJson raw ? new JsonParser(engine).Parse(raw.ToString()) : ToScript(Values.Plain(value)));
+
+    /// <summary>Gives each object in a value the members of a dictionary. Its own fields take precedence.</summary>
+    public JsValue WithMembers(JsValue value)
+    {
+        if (Dictionaries is null || value is not (JsObject or JsArray))
+            return value;
+
+        var parent = value.AsObject();
+        foreach (var key in parent.GetOwnPropertyKeys(Types.String))
+            WithMembers(parent.Get(key));
+        if (parent is JsObject)
+            parent.Prototype = Dictionaries;
+        return parent;
+    }
 
     public JsValue ToScript(object? value) => value switch
     {

@@ -30,6 +30,10 @@ internal sealed class ScriptVariables(Engine engine, ScriptValues values, Activi
 
         var stored = activity.GetVariable(name);
         var live = values.ToScript(stored);
+
+        // Elsa makes a plain object of an untyped variable, whose fields a script may test before it sets them.
+        if (activity.FindBlock(name)?.Variable.Type is { IsGenericType: true })
+            values.WithMembers(live);
         _held[name] = (live, stored);
         return live;
     }

@@ -41,15 +41,15 @@ internal sealed class Schedules(
         if (!TryPlan(trigger, FiringOf(trigger, now, since), out var planned))
             return;
 
-        var (turn, running) = await store.WriteAsync<(Turn?, string?)>(session =>
+        var (fired, running) = await store.WriteAsync<(PlannedFiring?, string?)>(session =>
         {
             if (Advance(session, planned, since) is not { } current)
                 return default;
             var (isFired, running) = Fire(session, current);
             return (isFired ? current : null, running);
         });
-        if (turn is not null)
-            Notify(turn, running);
+        if (fired is not null)
+            Notify(fired, running);
     }
 
     private ScheduleFiring FiringOf(TriggerRow trigger, DateTimeOffset now, DateTimeOffset since)
@@ -59,44 +59,44 @@ internal sealed class Schedules(
     }
 
     /// <summary>Stores the next due time. Returns null if the trigger has fired, changed or been retracted in the meantime.</summary>
-    private Turn? Advance(WriteSession session, Turn turn, DateTimeOffset since)
+    private PlannedFiring? Advance(WriteSession session, PlannedFiring planned, DateTimeOffset since)
     {
-        var trigger = turn.Trigger;
-        if (session.Execute("UPDATE Triggers SET DueAt=@p2 WHERE Id=@p0 AND DueAt=@p1", trigger.Id, trigger.DueAt, turn.Next) == 0)
+        var trigger = planned.Trigger;
+        if (session.Execute("UPDATE Triggers SET DueAt=@p2 WHERE Id=@p0 AND DueAt=@p1", trigger.Id, trigger.DueAt, planned.Next) == 0)
             return null;
-        if (availability.FailedUntil <= turn.Firing.StartedAt)
-            return turn;
+        if (availability.FailedUntil <= planned.Firing.StartedAt)
+            return planned;
 
         // This write has waited for the database. More times may have passed, and the deadline too.
-        turn = Plan(trigger, FiringOf(trigger, time.GetUtcNow(), since));
-        session.Execute("UPDATE Triggers SET DueAt=@p1 WHERE Id=@p0", trigger.Id, turn.Next);
-        return turn;
+        planned = Plan(trigger, FiringOf(trigger, time.GetUtcNow(), since));
+        session.Execute("UPDATE Triggers SET DueAt=@p1 WHERE Id=@p0", trigger.Id, planned.Next);
+        return planned;
     }
 
-    private static (bool IsFired, string? Running) Fire(WriteSession session, Turn turn)
+    private static (bool IsFired, string? Running) Fire(WriteSession session, PlannedFiring planned)
     {
-        var trigger = turn.Trigger;
+        var trigger = planned.Trigger;
         // The time of a paused schedule passes, so that no missed run starts when it is resumed.
         if (ScheduleControl.IsPaused(session, trigger))
             return (false, null);
 
-        if (turn.Firing.SkippedBecause is not null)
+        if (planned.Firing.SkippedBecause is not null)
         {
-            SkippedRun.Add(session, turn.Run);
+            SkippedRun.Add(session, planned.Run);
             return (true, null);
         }
 
         if (ActivationRule.FindBlocking(session, trigger.Activation, trigger.DefinitionId, correlationId: null) is { } running)
         {
             // The id stays the same for one active run, which may be suspended for weeks.
-            var overlap = turn.Firing with { SkippedBecause = ScheduleFiring.DescribeOverlap(running) };
-            if (turn.HasDeadline)
+            var overlap = planned.Firing with { SkippedBecause = ScheduleFiring.DescribeOverlap(running) };
+            if (planned.HasDeadline)
                 SkippedRun.Add(session, RunOf(trigger, overlap, occasion: running));
             return (true, running);
         }
 
-        session.Add(CheckpointStatements.Of(turn.Run));
-        StartQueue.Enter(session, turn.Run);
+        session.Add(CheckpointStatements.Of(planned.Run));
+        StartQueue.Enter(session, planned.Run);
         return (true, null);
     }
 
@@ -108,7 +108,7 @@ internal sealed class Schedules(
         firing.StartedAt);
 
     /// <summary>After a skip, a later time that was missed too may still be within the deadline. That time is due next.</summary>
-    private static Turn Plan(TriggerRow trigger, ScheduleFiring firing)
+    private static PlannedFiring Plan(TriggerRow trigger, ScheduleFiring firing)
     {
         var (schedule, due, now) = (Read(trigger), firing.DueAt, firing.StartedAt);
         var handledUntil = firing.IsLate ? now : due;
@@ -122,9 +122,9 @@ internal sealed class Schedules(
         return new(trigger, firing, run, schedule.Next(due, handledUntil), HasDeadline: schedule.StartingDeadline is not null);
     }
 
-    private void Notify(Turn turn, string? running)
+    private void Notify(PlannedFiring planned, string? running)
     {
-        var (trigger, firing, run, next, _) = turn;
+        var (trigger, firing, run, next, _) = planned;
         if (firing.SkippedBecause is { } reason)
         {
             log.LogWarning("'{DefinitionId}' was due at {DueAt:u} and is skipped. {Reason}", trigger.DefinitionId, firing.DueAt, reason);
@@ -148,11 +148,11 @@ internal sealed class Schedules(
     }
 
     /// <summary>An invalid schedule, for example in a time zone that was uninstalled, must not stop the others.</summary>
-    private bool TryPlan(TriggerRow trigger, ScheduleFiring firing, [NotNullWhen(true)] out Turn? turn)
+    private bool TryPlan(TriggerRow trigger, ScheduleFiring firing, [NotNullWhen(true)] out PlannedFiring? planned)
     {
         try
         {
-            turn = Plan(trigger, firing);
+            planned = Plan(trigger, firing);
             return true;
         }
         catch (FormatException e)
@@ -161,7 +161,7 @@ internal sealed class Schedules(
                 "The schedule of '{DefinitionId}' has stopped: {Message} Fix it, then publish the definition again.", trigger.DefinitionId,
                 e.Message);
             _ = store.WriteAsync(session => session.Execute("UPDATE Triggers SET DueAt=NULL WHERE Id=@p0", trigger.Id));
-            turn = null;
+            planned = null;
             return false;
         }
     }
@@ -174,5 +174,5 @@ internal sealed class Schedules(
         _ => throw new FormatException($"'{trigger.Name}' is not a schedule."),
     };
 
-    private sealed record Turn(TriggerRow Trigger, ScheduleFiring Firing, NewInstance Run, DateTimeOffset? Next, bool HasDeadline);
+    private sealed record PlannedFiring(TriggerRow Trigger, ScheduleFiring Firing, NewInstance Run, DateTimeOffset? Next, bool HasDeadline);
 }

@@ -106,37 +106,47 @@ internal static class TriggerStatements
 /// <summary>The paths and methods of published definitions, except those that are being replaced.</summary>
 internal sealed class HttpPaths
 {
-    private readonly Dictionary<string, string> _owners = [];
+    private readonly Dictionary<HttpPath, (string Workflow, string Step)> _owners = [];
 
     public HttpPaths(WriteSession session, List<string> replaced)
     {
-        var rows = session.Rows("SELECT Hash, DefinitionId FROM Triggers WHERE Name=@p0",
-            row => (Hash: row.GetString(0), Owner: row.GetString(1)), HttpEndpoint.TypeName);
-        foreach (var (hash, owner) in rows.Where(row => !replaced.Contains(row.Owner)))
-            _owners[hash] = owner;
+        var rows = session.Rows("SELECT Payload, DefinitionId, ActivityId FROM Triggers WHERE Name=@p0",
+            row => (Payload: row.GetString(0), Workflow: row.GetString(1), Step: row.GetString(2)), HttpEndpoint.TypeName);
+        foreach (var row in rows.Where(row => !replaced.Contains(row.Workflow)))
+            _owners[new(EndpointOf(row.Payload))] = (row.Workflow, row.Step);
     }
 
-    /// <summary>Returns a fault for each path and method that another definition has.</summary>
+    /// <summary>Returns a fault for each path and method whose requests other endpoints take.</summary>
     public List<DefinitionFault> Take(DefinitionRow definition, IEnumerable<TriggerRow> triggers)
     {
         var faults = new List<DefinitionFault>();
         foreach (var trigger in triggers.Where(trigger => trigger.Name == HttpEndpoint.TypeName))
         {
-            _owners.TryAdd(trigger.Hash, trigger.DefinitionId);
-            if (_owners[trigger.Hash] != trigger.DefinitionId)
-                faults.Add(Taken(definition, trigger, _owners[trigger.Hash]));
+            var endpoint = EndpointOf(trigger.Payload!);
+            var path = new HttpPath(endpoint);
+            if (ObstacleOf(trigger, endpoint, path) is { } obstacle)
+                faults.Add(new($"{ActivityPath.Of((JsonObject)JsonNode.Parse(definition.Json)!, trigger.ActivityId)}.path", obstacle));
+            else
+                _owners[path] = (trigger.DefinitionId, trigger.ActivityId);
         }
 
         return faults;
     }
 
-    private static DefinitionFault Taken(DefinitionRow definition, TriggerRow trigger, string other)
+    private static HttpEndpointStimulus EndpointOf(string payload) => RuntimeJson.Deserialize<HttpEndpointStimulus>(payload)!;
+
+    private string? ObstacleOf(TriggerRow trigger, HttpEndpointStimulus endpoint, HttpPath path)
     {
-        var endpoint = RuntimeJson.Deserialize<HttpEndpointStimulus>(trigger.Payload!)!;
-        return new DefinitionFault(
-            $"{ActivityPath.Of((JsonObject)JsonNode.Parse(definition.Json)!, trigger.ActivityId)}.path",
-            $"The path '{endpoint.Path}' and the "
-                + $"method '{endpoint.Method}' already start the workflow '{other}'. Choose another path, or retract that workflow.");
+        if (endpoint.Path.Split('/').Any(part => part is "." or ".."))
+            return $"No request has the path '{endpoint.Path}', because clients and servers resolve '.' and '..'. Remove that part.";
+        if (path.HiddenBy(_owners.Keys) is not [var rival, ..])
+            return null;
+
+        var (workflow, step) = _owners[rival];
+        var taken = $"The path '{endpoint.Path}' and the method '{endpoint.Method}' already start";
+        return workflow == trigger.DefinitionId
+            ? $"{taken} this workflow at the step '{step}'. Choose another path, or keep one endpoint and branch after it."
+            : $"{taken} the workflow '{workflow}'. Choose another path, or retract that workflow.";
     }
 }
 

@@ -1,12 +1,12 @@
 using Masterplan.Activities.Hooks;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Triggers;
-using Masterplan.Host.Elsa.Definitions.Shipped;
+using Masterplan.Operations.Triggers;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Elsa.Definitions;
+namespace Masterplan.Server.Elsa.Definitions;
 
 /// <summary>Keeps a request from deleting or retracting a workflow that others still start.</summary>
 internal sealed class CalledWorkflows(IServiceProvider services)
@@ -44,7 +44,7 @@ internal sealed class CalledWorkflows(IServiceProvider services)
                 callers.Add(($"run '{run.Id}' of '{NameOf(version)}'", version.Document));
         }
 
-        var hooks = await HooksAsync(token);
+        var inSpecs = await SpecCallersAsync(token);
         var release = services.GetRequiredService<Release>();
         return [.. published[true].Select(Describe).OfType<string>()];
 
@@ -53,7 +53,7 @@ internal sealed class CalledWorkflows(IServiceProvider services)
             var names = callers
                 .Where(caller => WorkflowCalls.Starts(caller.Document, removed.DefinitionId))
                 .Select(caller => caller.Name)
-                .Union(hooks[removed.DefinitionId].Concat(hooks[NameOf(removed)]))
+                .Union(inSpecs[removed.DefinitionId].Concat(inSpecs[NameOf(removed)]))
                 .ToList();
             if (removed.IsInternal && release.Find(removed.DefinitionId) is not null)
                 names.Add("the shipped operations");
@@ -63,20 +63,24 @@ internal sealed class CalledWorkflows(IServiceProvider services)
         }
     }
 
-    /// <summary>By the id or name of their workflows. A hook that has left its spec may still be owed.</summary>
-    private async Task<ILookup<string, string>> HooksAsync(CancellationToken token)
+    /// <summary>Hooks and triggers, by the id or name of their workflows. A hook that has left its spec may still be owed.</summary>
+    private async Task<ILookup<string, string>> SpecCallersAsync(CancellationToken token)
     {
         var plans = await services.GetRequiredService<SpecTriggers>().PlansAsync(token);
         var claims = await services.GetRequiredService<HookBook>().ListAsync(token);
         var lists = plans
             .Select(plan => (Cluster: plan.Name, plan.Spec.Hooks))
             .Concat(claims.Select(claim => (claim.Cluster, Hooks: claim.Owed)));
-        var uses =
+        var hooks =
             from list in lists
             from hook in list.Hooks
             from phase in HookPhase.Both.Where(hook.Has)
             select (Workflow: hook.WorkflowOf(phase), Caller: $"hook '{hook.Name}' of cluster '{list.Cluster}'");
-        return uses.ToLookup(use => use.Workflow, use => use.Caller, StringComparer.OrdinalIgnoreCase);
+        var triggers =
+            from plan in plans
+            from trigger in plan.Spec.Triggers
+            select (trigger.Workflow, Caller: $"trigger '{trigger.Name}' of cluster '{plan.Name}'");
+        return hooks.Concat(triggers).ToLookup(use => use.Workflow, use => use.Caller, StringComparer.OrdinalIgnoreCase);
     }
 
     private static string IdOf(JsonObject document) => $"{document["definitionId"]}";

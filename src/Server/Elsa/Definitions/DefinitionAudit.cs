@@ -1,8 +1,8 @@
-using Masterplan.Host.Access;
+using Masterplan.Operations.Access;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Definitions;
 
-namespace Masterplan.Host.Elsa.Definitions;
+namespace Masterplan.Server.Elsa.Definitions;
 
 /// <summary>Names in the audit log the versions of workflows that a request has added, published, retracted or deleted.</summary>
 internal sealed class DefinitionAudit : IEndpointFilter

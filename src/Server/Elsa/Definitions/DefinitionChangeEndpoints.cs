@@ -1,10 +1,10 @@
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Steering;
-using Masterplan.Host.Elsa.Requests;
+using Masterplan.Operations.Access;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Server.Elsa.Requests;
+using Masterplan.Server.SignIn;
 
-namespace Masterplan.Host.Elsa.Definitions;
+namespace Masterplan.Server.Elsa.Definitions;
 
 internal static class DefinitionChangeEndpoints
 {

@@ -1,8 +1,8 @@
-using Masterplan.Host.Elsa.Requests;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Json;
+using Masterplan.Server.Elsa.Requests;
 
-namespace Masterplan.Host.Elsa.Definitions;
+namespace Masterplan.Server.Elsa.Definitions;
 
 internal static class DefinitionDocumentEndpoints
 {

@@ -1,8 +1,9 @@
-using Masterplan.Host.Elsa.Requests;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Server.Elsa.Requests;
 
-namespace Masterplan.Host.Elsa.Definitions;
+namespace Masterplan.Server.Elsa.Definitions;
 
 internal static class DefinitionGraphEndpoints
 {
@@ -21,6 +22,7 @@ internal static class DefinitionGraphEndpoints
     {
         api.MapGet("/workflow-definitions/subgraph/{id}", SubgraphAsync);
         api.MapGet("/workflow-definitions/subgraph/segments/{id}", SegmentsAsync);
+        api.MapGet("/workflow-definitions/{definitionId}/inner-steps", InnerSteps.ReadAsync);
         api.MapPost("/scripting/javascript/type-definitions/{definitionId}", TypesAsync);
     }
 

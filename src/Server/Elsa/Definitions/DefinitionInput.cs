@@ -1,8 +1,9 @@
-using Masterplan.Host.Elsa.Requests;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Server.Elsa.Requests;
 
-namespace Masterplan.Host.Elsa.Definitions;
+namespace Masterplan.Server.Elsa.Definitions;
 
 internal static class DefinitionInput
 {

@@ -1,11 +1,11 @@
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Elsa.Definitions.Shipped;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Definitions;
 
-namespace Masterplan.Host.Elsa.Definitions;
+namespace Masterplan.Server.Elsa.Definitions;
 
 /// <summary>The tabs of the designer's list.</summary>
 internal enum DefinitionKind

@@ -1,7 +1,7 @@
 using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Definitions;
 
-namespace Masterplan.Host.Elsa.Definitions;
+namespace Masterplan.Server.Elsa.Definitions;
 
 /// <summary>Removes all that Studio changes when a step is moved, and nothing else, so that no edit passes as a move.</summary>
 internal static class DefinitionLayout

@@ -1,9 +1,10 @@
-using Masterplan.Host.Access;
-using Masterplan.Host.Elsa.Requests;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Server.Elsa.Requests;
 
-namespace Masterplan.Host.Elsa.Definitions;
+namespace Masterplan.Server.Elsa.Definitions;
 
 internal static class DefinitionListEndpoints
 {
@@ -29,7 +30,7 @@ internal static class DefinitionListEndpoints
     }
 
     private static async Task<IResult> ListAsync(HttpRequest request, ClaimsPrincipal user, IDefinitionCatalog catalog,
-        Shipped.Release release, CancellationToken cancellationToken)
+        Release release, CancellationToken cancellationToken)
     {
         var (skip, take) = request.Page();
         var ids = request.Texts("ids");

@@ -1,13 +1,13 @@
-using Masterplan.Host.Clusters.Runbooks;
-using Masterplan.Host.Elsa.Definitions.Shipped;
-using Masterplan.Host.Elsa.Definitions.Warnings;
-using Masterplan.Host.Elsa.Descriptors;
-using Masterplan.Host.Elsa.Requests;
+using Masterplan.Operations.Clusters.Runbooks;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Server.Elsa.Definitions.Warnings;
+using Masterplan.Server.Elsa.Descriptors;
+using Masterplan.Server.Elsa.Requests;
 
-namespace Masterplan.Host.Elsa.Definitions;
+namespace Masterplan.Server.Elsa.Definitions;
 
 /// <summary>Adds members that Studio requires and a document may leave out.</summary>
 internal sealed class DefinitionModel(IActivityRegistry registry, IWorkflowDefinitions definitions, Release release)
@@ -28,6 +28,7 @@ internal sealed class DefinitionModel(IActivityRegistry registry, IWorkflowDefin
         .. definitions.Warnings(document),
         .. TriggerWarnings.Of(document, definitions),
         .. ReferenceChecks.Warnings(document, registry),
+        .. MissingSteps.Warnings(new(document)),
         .. VerdictNotes.Untested(definitions.Verdicts(document)),
         .. DrawingWarnings(document),
     ];

@@ -1,10 +1,10 @@
-using Masterplan.Host.Access;
-using Masterplan.Host.Elsa.Definitions.Shipped;
-using Masterplan.Host.Elsa.Requests;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Server.Elsa.Requests;
 
-namespace Masterplan.Host.Elsa.Definitions;
+namespace Masterplan.Server.Elsa.Definitions;
 
 /// <summary>Studio saves a draft after every edit. The audit log gets one entry an hour while the same person works on it.</summary>
 internal sealed class DraftSaves : IAuditRepeats, IEndpointFilter

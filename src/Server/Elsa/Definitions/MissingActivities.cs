@@ -1,7 +1,7 @@
-using Masterplan.Host.Elsa.Requests;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Server.Elsa.Requests;
 
-namespace Masterplan.Host.Elsa.Definitions;
+namespace Masterplan.Server.Elsa.Definitions;
 
 /// <summary>Studio cannot show activities of unknown types. A placeholder keeps their JSON until Studio saves.</summary>
 internal static class MissingActivities

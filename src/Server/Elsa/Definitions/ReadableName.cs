@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Masterplan.Host.Elsa.Definitions;
+namespace Masterplan.Server.Elsa.Definitions;
 
 /// <summary>The name of a workflow's file, without its extension.</summary>
 internal static partial class ReadableName

@@ -1,8 +1,8 @@
-using Masterplan.Host.Elsa.Definitions.Files;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Server.Elsa.Definitions.Files;
 
-namespace Masterplan.Host.Elsa.Definitions;
+namespace Masterplan.Server.Elsa.Definitions;
 
 /// <summary>The files of runbooks/. Studio copies one into a new draft, and a command into a folder; nothing publishes them.</summary>
 internal static class WorkflowTemplates

@@ -1,9 +1,9 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Elsa.Definitions;
-using Masterplan.Host.Elsa.Requests;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Server.Elsa.Definitions;
+using Masterplan.Server.Elsa.Requests;
 
-namespace Masterplan.Host.Elsa.Descriptors;
+namespace Masterplan.Server.Elsa.Descriptors;
 
 internal static class ActivityDescriptorEndpoints
 {

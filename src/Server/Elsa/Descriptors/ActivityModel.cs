@@ -1,8 +1,8 @@
-using Masterplan.Host.Elsa.Requests;
 using Masterplan.Runtime.Activities.Scheduling;
 using Masterplan.Runtime.Authoring;
+using Masterplan.Server.Elsa.Requests;
 
-namespace Masterplan.Host.Elsa.Descriptors;
+namespace Masterplan.Server.Elsa.Descriptors;
 
 internal static class ActivityModel
 {

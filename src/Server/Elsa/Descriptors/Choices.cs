@@ -1,7 +1,7 @@
 using System.Collections;
 using Masterplan.Runtime.Authoring;
 
-namespace Masterplan.Host.Elsa.Descriptors;
+namespace Masterplan.Server.Elsa.Descriptors;
 
 /// <summary>The type names are the ones that definitions contain.</summary>
 internal static class Choices

@@ -1,13 +1,11 @@
 using Masterplan.Activities.Records;
-using Masterplan.Activities.Runbooks;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Elsa.Definitions;
-using Masterplan.Host.Elsa.Requests;
-using Masterplan.Runtime.Activities.Http;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Server.Elsa.Requests;
 
-namespace Masterplan.Host.Elsa.Descriptors;
+namespace Masterplan.Server.Elsa.Descriptors;
 
 /// <summary>
 /// The lists that studio.js offers beside the fields of a step.
@@ -22,26 +20,43 @@ internal static class InputLists
         var step = registry.Find(typeName);
         foreach (var input in step?.Inputs ?? [])
         {
-            if ((LiveChoices.ListOf(step!, input) ?? ReferencesFor(step!, input)) is { } list)
+            var list = LiveChoices.ListOf(step!, input) ?? NodesFor(step!, input) ?? ReferencesFor(step!, input);
+            if (list is not null)
                 fields[input.DisplayName] = new JsonObject { ["input"] = input.JsonName, ["list"] = list };
         }
 
         var known =
             from cluster in await clusters.ListAsync(token)
-            select new { cluster.Name, Pools = LiveChoices.PoolsOf(cluster), Secrets = secrets.OwnNames(cluster.Name) };
+            select new
+            {
+                cluster.Name,
+                Pools = LiveChoices.PoolsOf(cluster),
+                Nodes = NodeInputs.NodesOf(cluster),
+                Secrets = secrets.OwnNames(cluster.Name),
+            };
         var operations = LiveChoices.Operations.Select(one => new { one.Id, one.Label, Inputs = one.Inputs.Select(Describe) });
-        return ElsaJson.Json(new { Fields = fields, Clusters = known, Operations = operations });
+        return ElsaJson.Json(new
+        {
+            Fields = fields,
+            Clusters = known,
+            Operations = operations,
+            Required = LabelsOf(step, input => input.IsRequired),
+            Retry = LabelsOf(step, input => input.Category == "Retry"),
+        });
     }
 
+    private static IEnumerable<string> LabelsOf(ActivityDescriptor? step, Func<InputDescriptor, bool> isListed) =>
+        (step?.Inputs ?? []).Where(isListed).Select(input => input.DisplayName);
+
+    private static string? NodesFor(ActivityDescriptor step, InputDescriptor input) =>
+        NodeInputs.TakesNode(step.ClrType, input.JsonName) ? "nodes" : null;
+
     /// <summary>A field that takes secrets also takes outputs.</summary>
-    private static string? ReferencesFor(ActivityDescriptor step, InputDescriptor input) => (step.Name, input.Name) switch
+    private static string? ReferencesFor(ActivityDescriptor step, InputDescriptor input) => InputReferences.UseOf(step, input) switch
     {
-        (nameof(RunCommand) or nameof(RunJob), "Command" or "Arguments" or "Environment") => "secrets",
-        (nameof(ApplyObjects), "Manifest") => "secrets",
-        (nameof(SendHttpRequest) or nameof(FlowSendHttpRequest), "Url" or "Content" or "Authorization" or "RequestHeaders") => "secrets",
-        (nameof(WriteHttpResponse), "Content") => "outputs",
-        _ when ReferenceChecks.IsShown(step.TypeName, input.JsonName) => "outputs",
-        _ => null,
+        ReferenceUse.WithSecrets => "secrets",
+        ReferenceUse.None => null,
+        _ => "outputs",
     };
 
     private static object Describe(OperationInput input) => new

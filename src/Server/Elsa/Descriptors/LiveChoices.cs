@@ -1,9 +1,9 @@
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Authoring;
 
-namespace Masterplan.Host.Elsa.Descriptors;
+namespace Masterplan.Server.Elsa.Descriptors;
 
 /// <summary>The lists of clusters, pools and operations.</summary>
 internal sealed class LiveChoices(IReadOnlyList<ClusterRow> clusters)

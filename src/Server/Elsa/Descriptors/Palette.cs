@@ -1,12 +1,21 @@
 using Masterplan.Runtime.Authoring;
 
-namespace Masterplan.Host.Elsa.Descriptors;
+namespace Masterplan.Server.Elsa.Descriptors;
 
-/// <summary>Studio sorts its categories by name, so these two are the first and the last.</summary>
+/// <summary>Studio sorts its categories by name, so these are the first two and the last.</summary>
 internal static class Palette
 {
+    public const string Kit = "A kit for clusters";
     public const string General = "Actions";
     public const string Inner = "Within operations";
+
+    /// <summary>The activities that build and upgrade a cluster.</summary>
+    public static readonly string[] Six =
+        ["CreateSecurityGroup", "LaunchCoreOsNode", "IssueCertificate", "PushManifest", "WaitForEtcdQuorum", "DrainAndUpgradeNode"];
+
+    /// <summary>With the steps that the templates draw beside them.</summary>
+    private static readonly string[] InKit =
+        [.. Six, "ConfigureNode", "FinishUpgrade", "InstallAddOns", "PlanCluster", "PreflightCloud", "UpgradePreflight", "WaitForAddOns"];
 
     /// <summary>Steps of our operations that are useful on their own.</summary>
     private static readonly string[] AlsoGeneral =
@@ -22,6 +31,9 @@ internal static class Palette
             return Inner;
         if (step.Namespace != "Masterplan" || step.Category == General)
             return step.Category;
+
+        if (InKit.Contains(step.Name))
+            return Kit;
 
         return AlsoGeneral.Contains(step.Name) ? General : Inner;
     }

@@ -1,9 +1,9 @@
-using Masterplan.Host.Elsa.Requests;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Runs;
+using Masterplan.Server.Elsa.Requests;
 
-namespace Masterplan.Host.Elsa.Descriptors;
+namespace Masterplan.Server.Elsa.Descriptors;
 
 internal static class ResilienceEndpoints
 {

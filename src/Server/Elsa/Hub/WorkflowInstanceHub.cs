@@ -1,14 +1,14 @@
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Elsa.Instances;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Runs;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Execution;
 using Masterplan.Runtime.Runs;
+using Masterplan.Server.Elsa.Instances;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.SignalR;
 
-namespace Masterplan.Host.Elsa.Hub;
+namespace Masterplan.Server.Elsa.Hub;
 
 [Authorize(nameof(AccessRole.Viewer))]
 internal sealed class WorkflowInstanceHub(ObservedInstances observed, Accounts accounts) : Hub<IInstanceObserver>

@@ -1,13 +1,14 @@
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Elsa.Definitions;
-using Masterplan.Host.Elsa.Requests;
-using Masterplan.Host.Elsa.Runs;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
+using Masterplan.Server.Elsa.Definitions;
+using Masterplan.Server.Elsa.Requests;
+using Masterplan.Server.SignIn;
 
-namespace Masterplan.Host.Elsa.Instances;
+namespace Masterplan.Server.Elsa.Instances;
 
 internal static class InstanceChangeEndpoints
 {

@@ -1,12 +1,12 @@
-using Masterplan.Host.Elsa.Definitions;
-using Masterplan.Host.Elsa.Requests;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Json;
 using Masterplan.Runtime.Runs;
+using Masterplan.Server.Elsa.Definitions;
+using Masterplan.Server.Elsa.Requests;
 
-namespace Masterplan.Host.Elsa.Instances;
+namespace Masterplan.Server.Elsa.Instances;
 
 internal static class InstanceEndpoints
 {

@@ -1,8 +1,8 @@
-using Masterplan.Host.Elsa.Requests;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Runs;
+using Masterplan.Server.Elsa.Requests;
 
-namespace Masterplan.Host.Elsa.Instances;
+namespace Masterplan.Server.Elsa.Instances;
 
 internal static class JournalEndpoints
 {

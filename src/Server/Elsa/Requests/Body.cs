@@ -1,14 +1,15 @@
 using System.IO.Compression;
 using Masterplan.Activities.Steps;
 using Masterplan.Exoscale;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Runs;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Runs;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Json;
 using Masterplan.Runtime.Store;
+using Masterplan.Server.SignIn;
 
-namespace Masterplan.Host.Elsa.Requests;
+namespace Masterplan.Server.Elsa.Requests;
 
 internal static class Body
 {
@@ -130,7 +131,7 @@ internal class RefusalFilter : IEndpointFilter
             InvalidDataException => Refusal(StatusCodes.Status400BadRequest, $"The form cannot be read: {exception.Message}"),
             BadHttpRequestException bad => Refusal(bad.StatusCode, bad.Message),
             ExoscaleException => Refusal(StatusCodes.Status502BadGateway, exception.Message),
-            StoreException => Refusal(StatusCodes.Status503ServiceUnavailable, exception.Message),
+            StoreException or MasterplanException => Refusal(StatusCodes.Status503ServiceUnavailable, exception.Message),
             _ => null,
         };
     }

@@ -1,9 +1,10 @@
 using Masterplan.Activities.Backups;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Backups;
+using Masterplan.Operations.Clusters.Backups;
+using Masterplan.Operations.Steering;
 
-namespace Masterplan.Host.Clusters.Steering;
+namespace Masterplan.Server.Elsa.Requests;
 
 /// <summary>
 /// Brings a changed workflow, channel, secret or pause to the buckets, before its request ends.

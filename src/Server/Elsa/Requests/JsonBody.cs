@@ -1,6 +1,6 @@
 using System.Text.Unicode;
 
-namespace Masterplan.Host.Elsa.Requests;
+namespace Masterplan.Server.Elsa.Requests;
 
 /// <summary>
 /// The parser accepts half of a surrogate pair, and bytes that are not UTF-8. They would throw wherever the string is first read.

@@ -1,4 +1,4 @@
-namespace Masterplan.Host.Elsa.Requests;
+namespace Masterplan.Server.Elsa.Requests;
 
 internal static class Query
 {

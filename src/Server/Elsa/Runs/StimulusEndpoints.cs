@@ -1,9 +1,9 @@
-using Masterplan.Host.Access;
-using Masterplan.Host.Elsa.Requests;
-using Masterplan.Runtime.Activities;
-using Masterplan.Runtime.Runs;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Steering;
+using Masterplan.Server.Elsa.Requests;
+using Masterplan.Server.SignIn;
 
-namespace Masterplan.Host.Elsa.Runs;
+namespace Masterplan.Server.Elsa.Runs;
 
 internal static class StimulusEndpoints
 {
@@ -12,30 +12,24 @@ internal static class StimulusEndpoints
         api.MapMethods("/bookmarks/resume", [HttpMethods.Get, HttpMethods.Post], RefuseToken).AllowAnonymous();
         var steering = api.MapGroup("").Demand(AccessRole.Operator);
         steering.MapPost("/events/{name}/trigger", PublishAsync);
-        steering.MapPost("/tasks/{taskId}/complete", async (string taskId, HttpRequest request, IWorkflowRuntime runtime,
-            WorkflowAccess access) =>
-        {
-            await access.CheckTaskAsync(request.HttpContext.User, taskId, request.HttpContext.RequestAborted);
-            var body = await Body.ReadAsync<TaskRequest>(request);
-            await runtime.TriggerBookmarkAsync(taskId, new Dictionary<string, object?> { [RunTask.ResultKey] = body.Result });
-            return Results.Ok();
-        });
+        steering.MapPost("/tasks/{taskId}/complete", CompleteAsync);
     }
 
-    /// <summary>An event that names no run may reach the runs of any cluster.</summary>
+    private static async Task<IResult> CompleteAsync(string taskId, HttpContext context, RunSteering steering)
+    {
+        var body = await Body.ReadAsync<TaskRequest>(context.Request);
+        await steering.CompleteTaskAsync(context.Steerer(body), taskId, body.Result);
+        return Results.Ok();
+    }
+
     [ChecksClusters]
-    private static async Task<IResult> PublishAsync(string name, HttpRequest request, IWorkflowRuntime runtime, RunAccess access)
+    private static async Task<IResult> PublishAsync(string name, HttpContext context, RunSteering steering)
     {
         if (name.StartsWith("Masterplan.", StringComparison.OrdinalIgnoreCase))
             throw new RequestRefusedException(nameof(name),
                 $"'{name}' is an event of Masterplan's own, which nobody publishes from outside.");
-        var body = await Body.ReadAsync<EventRequest>(request);
-        if (body.WorkflowInstanceId is { } run)
-            await access.RequireAsync(run, request.HttpContext.RequestAborted);
-        else
-            Caller.Require("");
-
-        await runtime.PublishEventAsync(name, body.Input, body.CorrelationId, body.WorkflowInstanceId);
+        var body = await Body.ReadAsync<EventRequest>(context.Request);
+        await steering.PublishEventAsync(context.Steerer(body), name, body.Input, body.CorrelationId, body.WorkflowInstanceId);
         return Results.Ok();
     }
 

@@ -1,6 +1,6 @@
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
 
-namespace Masterplan.Host.Pages.Admin;
+namespace Masterplan.Server.Pages.Admin;
 
 /// <summary>A page for admins: a table, a form that adds a row, and the actions on a row. The API's own code makes each change.</summary>
 internal abstract class AdminList

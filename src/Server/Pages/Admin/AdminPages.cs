@@ -1,11 +1,12 @@
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Access;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Pages.Forms;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Catalog;
+using Masterplan.Server.Api;
+using Masterplan.Server.Pages.Forms;
+using Masterplan.Server.SignIn;
 using Microsoft.AspNetCore.Http.HttpResults;
 
-namespace Masterplan.Host.Pages.Admin;
+namespace Masterplan.Server.Pages.Admin;
 
 internal static class AdminPages
 {

@@ -1,9 +1,9 @@
 using Masterplan.Activities.Notifications;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
+using Masterplan.Server.Api;
 using Microsoft.AspNetCore.Http.HttpResults;
 
-namespace Masterplan.Host.Pages.Admin;
+namespace Masterplan.Server.Pages.Admin;
 
 internal sealed class ChannelList : AdminList
 {

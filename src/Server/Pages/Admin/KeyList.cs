@@ -1,9 +1,9 @@
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Access;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Catalog;
+using Masterplan.Server.Api;
 
-namespace Masterplan.Host.Pages.Admin;
+namespace Masterplan.Server.Pages.Admin;
 
 internal sealed class KeyList : AdminList
 {
@@ -27,7 +27,7 @@ internal sealed class KeyList : AdminList
 
     public override IReadOnlyList<AdminAction> Actions =>
     [
-        new(AdminAction.Removal, KeyEndpoints.Remove, AdminAction.Asking("Programs that use this key are refused at once."),
+        new(AdminAction.Removal, KeyEndpoints.Remove, AskBeforeRemovalAsync,
             (name, _, context) => KeyEndpoints.RemoveAsync(name, context.Service<Accounts>())),
     ];
 
@@ -57,5 +57,11 @@ internal sealed class KeyList : AdminList
         if (text.Length == 0)
             return null;
         return int.TryParse(text, out var days) ? days : throw new ConfigurationException("The form", "days", "It is not a whole number.");
+    }
+
+    private static async Task<AdminQuestion> AskBeforeRemovalAsync(string name, HttpContext context)
+    {
+        var left = await KeyEndpoints.CredentialsAsync(name, context);
+        return new(["Programs that use this key are refused at once.", .. left.Warnings()], []);
     }
 }

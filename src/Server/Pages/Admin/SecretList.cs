@@ -1,9 +1,9 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Catalog;
+using Masterplan.Server.Api;
 
-namespace Masterplan.Host.Pages.Admin;
+namespace Masterplan.Server.Pages.Admin;
 
 internal sealed class SecretList : AdminList
 {

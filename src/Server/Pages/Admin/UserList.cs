@@ -1,9 +1,9 @@
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Access;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Catalog;
+using Masterplan.Server.Api;
 
-namespace Masterplan.Host.Pages.Admin;
+namespace Masterplan.Server.Pages.Admin;
 
 internal sealed class UserList : AdminList
 {
@@ -61,7 +61,7 @@ internal sealed class UserList : AdminList
     private static async Task<AdminQuestion> AskBeforeRemovalAsync(string name, HttpContext context)
     {
         var left = await UserEndpoints.CredentialsAsync(name, context);
-        List<string> sentences = ["The user's sessions end at once.", .. left.Kubeconfigs.Select(kubeconfig => kubeconfig.Warning())];
+        List<string> sentences = ["The user's sessions end at once.", .. left.Warnings()];
         if (left.Keys.Count == 0)
             return new(sentences, []);
 

@@ -1,11 +1,11 @@
 using Masterplan.Activities.Approvals;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Access;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Approvals;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Approvals;
 using Masterplan.Runtime.Authoring;
+using Masterplan.Server.Api;
 
-namespace Masterplan.Host.Pages.Approvals;
+namespace Masterplan.Server.Pages.Approvals;
 
 internal sealed record ApprovalsView(IReadOnlyList<ApprovalLine> Approvals);
 
@@ -33,7 +33,7 @@ internal static class ApprovalPages
         try
         {
             var form = context.Request.HasFormContentType ? await context.Request.ReadFormAsync(context.RequestAborted) : null;
-            var approval = await context.Service<ApprovalDesk>().DecideAsync(id, decision, form?["reason"], context);
+            var approval = await ApprovalEndpoints.DecideAsync(id, decision, form?["reason"], context);
             return View.SeeOther($"/runs/{approval.Run}", context);
         }
         catch (Exception exception) when (exception is (MasterplanException and not ForbiddenException) or RunStateException

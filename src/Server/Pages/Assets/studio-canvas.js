@@ -1,5 +1,6 @@
 // Opens each drawing whole, selects the step that the address names, and links a step to the child workflow that it runs.
 import { graphBindings } from '/studio/_content/Elsa.Studio.Workflows.Designer/designer.entry.js';
+import { childOf, nameInnerSteps, openOnDoubleClick } from '/assets/studio-children.js';
 
 const main = document.querySelector('main.studio');
 
@@ -105,11 +106,6 @@ const selectNamedStep = graph => {
     graph.resetSelection(node);
 };
 
-const childOf = activity => {
-  const expression = (activity?.workflowDefinitionId ?? activity?.body?.workflowDefinitionId)?.expression;
-  return expression?.type === 'Literal' ? expression.value : null;
-};
-
 const offerChild = graph => {
   main.querySelector('.child-link')?.remove();
   const selected = graph.getSelectedCells();
@@ -136,8 +132,8 @@ const widen = container => {
   const pane = container.closest('.pane-left');
   if (pane?.style.flexBasis !== '65%')
     return;
-  pane.style.flexBasis = '74%';
-  pane.parentElement.lastElementChild.style.flexBasis = '26%';
+  pane.style.flexBasis = '76%';
+  pane.parentElement.lastElementChild.style.flexBasis = '24%';
 };
 
 // Steps get their sizes after they are drawn, and the window may change. The view follows until the user has touched it.
@@ -175,7 +171,7 @@ const makeRoom = (binding, node) => {
   const card = drawn?.querySelector('.elsa-activity');
   const outcomes = node.getPortsByGroup('out').map(port => port.attrs?.text?.text ?? port.id);
   const hasNames = card && drawn.toggleAttribute('data-outcomes', outcomes.length > 1);
-  if (!hasNames && !card?.querySelector('.embedded-port'))
+  if (!hasNames && !card?.querySelector('.embedded-port, .inner-steps'))
     return;
   drawn.style.setProperty('--outcomes', `${Math.max(0, ...outcomes.map(name => ruler.measureText(name).width)) + 18}px`);
   Object.assign(card.style, { width: 'max-content', height: 'max-content' });
@@ -225,6 +221,13 @@ const noteNames = (names, value) => {
   Object.values(value).forEach(part => noteNames(names, part));
 };
 
+// The palette's name, with the number of the step's name from the second one on.
+const readableName = ({ type, name }) => {
+  const number = /\d*$/.exec(name)[0];
+  const shown = main.stepTypes?.get(type)?.displayName;
+  return shown && number > 1 ? `${shown} ${number}` : shown;
+};
+
 // Studio numbers new steps within their canvas, so a body and its clean-up would each have a RunCommand1.
 const numberAcrossBodies = graph => {
   const editor = graph.container.closest('elsa-workflow-definition-editor');
@@ -244,11 +247,16 @@ const numberAcrossBodies = graph => {
     for (let number = 1; taken.has(name); number++)
       name = proposed.replace(/\d*$/, number);
     names.set(added.id, added.data.name = name);
-    // The pane still has the proposed name, and writes it back with each edit.
-    return add(added, options).on('change:data', ({ current }) => {
-      if (current.name === proposed)
-        current.name = name;
-    });
+    const displayText = added.data.metadata?.displayText || readableName(added.data);
+    added.data.metadata = { ...added.data.metadata, displayText };
+    // The pane still has the proposed name and no display text, and writes them back with each edit.
+    const node = add(added, options);
+    const setData = node.setData.bind(node);
+    node.setData = (data, how) => {
+      const metadata = { ...data.metadata, displayText: data.metadata?.displayText || displayText };
+      return setData(data.name === proposed ? { ...data, name, metadata } : data, how);
+    };
+    return node;
   };
 };
 
@@ -329,6 +337,9 @@ const adopt = graph => {
   preferPorts(graph);
   numberAcrossBodies(graph);
   keepAbovePane(graph);
+  nameInnerSteps(graph);
+  if (graph.container.closest('elsa-workflow-definition-editor'))
+    openOnDoubleClick(graph);
   graph.on('node:mouseenter', ({ node, view }) => view.container.querySelector('div')?.setAttribute('title', node.getData().metadata?.description ?? ''));
   // Studio leaves the button that deletes a connection beside its port after a drag.
   graph.on('node:mouseenter', () => graph.getEdges().forEach(edge => edge.removeTools()));

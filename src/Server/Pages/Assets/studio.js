@@ -72,13 +72,27 @@
   const tell = (title, lines) => ask(title, lines.map(line => make('p', {}, line)), make('button', {}, 'Close'));
 
   // Studio has no form for what a workflow asks for. Only workflows give the input 'Run' to others.
-  const askInputs = async ({ name, inputs: declared }) => {
+  const askInputs = async ({ name, inputs: declared }, verb = 'Run', earlier = {}) => {
     const inputs = declared.filter(({ name }) => name !== 'Run');
     const fields = inputs.map(({ name, type }) => make('input', { name, type: type === 'Boolean' ? 'checkbox' : 'text' }));
+    const lists = await suggest(fields, earlier);
     const labels = inputs.map(({ displayName, name, description }, i) => make('label', {}, make('span', {}, displayName || name), fields[i], make('small', {}, description ?? '')));
-    if (await ask(`Run ${name}`, labels, make('button', { value: 'run' }, 'Run'), ' ', make('button', {}, 'Cancel')) !== 'run')
+    if (await ask(`${verb} ${name}`, [...labels, ...lists], make('button', { value: 'run' }, verb), ' ', make('button', {}, 'Cancel')) !== 'run')
       return null;
     return Object.fromEntries(fields.map((field, i) => [field.name, read(field, inputs[i].type)]).filter(([, value]) => value !== ''));
+  };
+  // Fills in the earlier values, and returns the lists of clusters and nodes for the fields that are named so.
+  const suggest = async (fields, earlier) => {
+    const { clusters = [] } = await send('/elsa/api/descriptors/activities/Elsa.Workflow/lists').then(answer => answer.ok ? answer.json() : {});
+    const names = { cluster: clusters.map(({ name }) => name), node: clusters.flatMap(({ nodes }) => nodes) };
+    for (const field of fields) {
+      const value = earlier[field.name] ?? '';
+      Object.assign(field, { value: typeof value === 'string' ? value : JSON.stringify(value), checked: value === true });
+      const kind = Object.keys(names).find(kind => field.name.toLowerCase().endsWith(kind));
+      if (kind)
+        field.setAttribute('list', `${kind}-names`);
+    }
+    return Object.entries(names).map(([kind, values]) => make('datalist', { id: `${kind}-names` }, ...values.map(value => make('option', { value }))));
   };
   const read = (field, type) => {
     if (field.type === 'checkbox')
@@ -121,6 +135,7 @@
     const answer = await send(`/elsa/api/descriptors/activities/${encodeURIComponent(step().type)}/lists`);
     Object.assign(current, answer.ok && await answer.json());
     offerOperationInputs();
+    arrangeInputs();
     offerList(document.activeElement);
   });
 
@@ -285,8 +300,30 @@
     form.append(...[...operation.inputs, ...others].map(input => operationField(input, values, save)));
     control.closest('.mud-form > * > *').before(form);
   };
+
+  // Marks the required inputs, and folds those for retries behind a button. Once opened, they stay open for other steps.
+  const retryButton = make('button', { type: 'button', className: 'retry-inputs', ariaExpanded: 'false' }, 'Deadline and retries');
+  retryButton.onclick = () => retryButton.ariaExpanded = retryButton.ariaExpanded !== 'true';
+  const arrangeInputs = () => {
+    const { required = [], retry = [] } = selected ?? {};
+    const isOfInputs = document.querySelector(`${pages[1].element} .rz-splitter-vertical .mud-tab-active`)?.textContent.trim() === 'Input';
+    for (const control of isOfInputs ? document.querySelectorAll(controls) : []) {
+      const label = labelOf(control) ?? control.querySelector('.mud-checkbox')?.textContent.trim();
+      const isRequired = required.includes(label);
+      control.toggleAttribute('data-required', isRequired);
+      control.querySelector('input, textarea')?.setAttribute('aria-required', isRequired);
+      control.closest('.mud-form > * > *')?.toggleAttribute('data-retry', retry.includes(label));
+    }
+    const form = document.querySelector('[data-retry]')?.parentElement;
+    if (!form)
+      retryButton.remove();
+    else if (retryButton.parentElement !== form)
+      form.append(retryButton);
+  };
+
   new MutationObserver(() => {
     offerOperationInputs();
+    arrangeInputs();
     if (!popup.field?.isConnected)
       popup.remove();
   }).observe(document.querySelector('main'), { childList: true, subtree: true });
@@ -359,6 +396,8 @@
   const send = window.fetch.bind(window);
   window.fetch = async (request, options = {}) => {
     const { pathname } = new URL(request.url ?? request, base);
+    if (pathname === '/elsa/api/tests/activities')
+      return test(pathname, bodyOf(options));
     if (pathname === '/elsa/api/workflow-definitions' && options.method === 'POST')
       options = withInputLabels(withDefaults(options));
     else if (pathname === '/elsa/api/workflow-definitions')
@@ -400,6 +439,7 @@
       tell('The workflow is still needed', await faults(response));
     if (options.method === 'POST' && /^\/elsa\/api\/workflow-definitions(\/[^/]+\/publish)?$/.test(pathname) && response.ok) {
       const { workflowDefinition, warnings, stops, alreadyPublished } = await response.clone().json();
+      savedVersion = workflowDefinition.id;
       if (warnings.length && !alreadyPublished)
         tell('The workflow is published, but', [...warnings, ...stops]);
       else if (stops.length && !alreadyPublished)
@@ -411,6 +451,26 @@
     }
     return response;
   };
+
+  // The first edit of a published workflow makes a draft, of which a test that was started at once knows nothing.
+  let savedVersion;
+  const test = async (url, body) => {
+    const before = savedVersion;
+    const [{ testStep }] = await Promise.all([import('/assets/studio-test.js'), untilSaved()]);
+    if (savedVersion !== before)
+      body.workflowDefinitionHandle.definitionVersionId = savedVersion;
+    const step = selected?.step();
+    const isSelected = step && body.activityHandle.activityNodeId?.endsWith(`:${step.id}`);
+    return testStep({ url, body, step: isSelected && step, clusters: selected?.clusters ?? [] }, { send, askInputs, faults });
+  };
+
+  // Runs cannot be imported, and only selected runs can be cancelled. The server has no routes for these two controls.
+  new MutationObserver(() => {
+    if (!document.querySelector(pages[2].element))
+      return;
+    for (const control of document.querySelectorAll('.mud-menu-item, .mud-dialog .mud-checkbox'))
+      control.toggleAttribute('data-unsupported', ['Import', 'Apply to all matches'].includes(control.textContent.trim()));
+  }).observe(document.body, { childList: true, subtree: true });
 
   // Offers to restore a workflow that comes with the program and was changed.
   const offerShipped = async () => {
@@ -567,6 +627,7 @@
     delete main.dataset.selecting;
     select();
   });
+  addEventListener('workflow-asked', ({ detail: id }) => untilSaved().then(() => edit(id)));
   addEventListener('click', async event => {
     const link = event.target.closest(breadcrumbs);
     if (!link || isLeaving)

@@ -1,13 +1,13 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Status;
-using Masterplan.Host.Clusters.Teardown;
-using Masterplan.Host.Clusters.Workers;
-using Masterplan.Host.Pages.Forms;
+using Masterplan.Activities.Reservations;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Teardown;
+using Masterplan.Operations.Clusters.Workers;
+using Masterplan.Operations.Monitoring.Status;
+using Masterplan.Operations.Runs.Reservations;
+using Masterplan.Server.Pages.Forms;
 
-namespace Masterplan.Host.Pages.Clusters;
+namespace Masterplan.Server.Pages.Clusters;
 
 /// <summary>The menus of a cluster's page, in their order.</summary>
 internal enum ActionGroup

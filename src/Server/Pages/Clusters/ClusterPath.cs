@@ -1,4 +1,4 @@
-namespace Masterplan.Host.Pages.Clusters;
+namespace Masterplan.Server.Pages.Clusters;
 
 internal static class ClusterPath
 {

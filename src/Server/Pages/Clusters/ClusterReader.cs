@@ -1,15 +1,15 @@
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Backups;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Clusters.Schedules;
-using Masterplan.Host.Clusters.Status;
-using Masterplan.Host.Pages.Runs;
-using Masterplan.Host.Pages.Schedules;
+using Masterplan.Operations.Clusters.Backups;
+using Masterplan.Operations.Monitoring.Status;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Schedules;
 using Masterplan.Runtime.Runs;
+using Masterplan.Server.Pages.Runs;
+using Masterplan.Server.Pages.Schedules;
 
-namespace Masterplan.Host.Pages.Clusters;
+namespace Masterplan.Server.Pages.Clusters;
 
 internal sealed record ClusterView(ClusterStatus Cluster, DateTimeOffset Now)
 {

@@ -1,14 +1,14 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Approvals;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Pages.Runs;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Approvals;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Runs;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Runs;
+using Masterplan.Server.Api;
+using Masterplan.Server.Pages.Runs;
 
-namespace Masterplan.Host.Pages.Clusters;
+namespace Masterplan.Server.Pages.Clusters;
 
 internal sealed record TimelineEntry(DateTimeOffset At, string What, string? Who, string? Why, string? Path)
 {
@@ -20,7 +20,7 @@ internal sealed record TimelineEntry(DateTimeOffset At, string What, string? Who
 
 /// <summary>Merges a cluster's runs, the decisions on its approvals, and the other changes that the audit log has. Newest first.</summary>
 internal sealed class ClusterTimeline(
-    IWorkflowInstances instances, NamedRuns names, RunStarters starters, RunsWithWork work, ApprovalDesk approvals, AuditLog audit)
+    IWorkflowInstances instances, NamedRuns names, RunOrigins starters, RunsWithWork work, ApprovalDesk approvals, AuditLog audit)
 {
     public const int Length = 20;
 

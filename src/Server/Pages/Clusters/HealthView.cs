@@ -1,9 +1,9 @@
 using Masterplan.Activities.Health.Findings;
-using Masterplan.Host.Clusters.Status;
-using Masterplan.Host.Pages.Manual;
-using Masterplan.Host.Pages.Parts;
+using Masterplan.Operations.Monitoring.Status;
+using Masterplan.Server.Pages.Manual;
+using Masterplan.Server.Pages.Parts;
 
-namespace Masterplan.Host.Pages.Clusters;
+namespace Masterplan.Server.Pages.Clusters;
 
 /// <summary>Something that needs attention. Findings with the same title are shown together.</summary>
 public sealed record Finding(Status Title, string? Cluster, string Detail)

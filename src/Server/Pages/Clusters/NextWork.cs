@@ -1,12 +1,12 @@
 using Masterplan.Activities.Lifecycle;
-using Masterplan.Host.Clusters.Backups;
-using Masterplan.Host.Clusters.Certificates;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Reboots;
-using Masterplan.Host.Clusters.Status;
-using Masterplan.Host.Pages.Schedules;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Backups;
+using Masterplan.Operations.Clusters.Certificates;
+using Masterplan.Operations.Clusters.Reboots;
+using Masterplan.Operations.Monitoring.Status;
+using Masterplan.Server.Pages.Schedules;
 
-namespace Masterplan.Host.Pages.Clusters;
+namespace Masterplan.Server.Pages.Clusters;
 
 /// <summary>Without a time, the remark says why the work is not scheduled.</summary>
 internal sealed record NextWork(string Name, DateTimeOffset? At, string? Remark = null)

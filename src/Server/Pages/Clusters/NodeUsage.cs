@@ -4,7 +4,7 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 
-namespace Masterplan.Host.Pages.Clusters;
+namespace Masterplan.Server.Pages.Clusters;
 
 /// <summary>In percent of what the node can allocate to pods, as <c>kubectl top nodes</c> shows it.</summary>
 internal sealed record NodeUsage(int Cpu, int Memory)

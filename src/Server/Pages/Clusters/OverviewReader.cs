@@ -1,15 +1,15 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Clusters.Schedules;
-using Masterplan.Host.Clusters.Status;
-using Masterplan.Host.Elsa.Definitions.Shipped;
-using Masterplan.Host.Pages.Parts;
-using Masterplan.Host.Pages.Runs;
-using Masterplan.Host.Pages.Schedules;
+using Masterplan.Operations.Monitoring.Status;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Schedules;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Runs;
+using Masterplan.Server.Elsa.Definitions.Shipped;
+using Masterplan.Server.Pages.Parts;
+using Masterplan.Server.Pages.Runs;
+using Masterplan.Server.Pages.Schedules;
 
-namespace Masterplan.Host.Pages.Clusters;
+namespace Masterplan.Server.Pages.Clusters;
 
 internal sealed record OverviewView(IReadOnlyList<OverviewRow> Clusters, IReadOnlyList<Finding> Findings,
     IReadOnlyList<string> WorkflowUpdates, IReadOnlyList<NamedRun> Recent, DateTimeOffset Now);

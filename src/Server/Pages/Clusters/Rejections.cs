@@ -1,20 +1,20 @@
 using Masterplan.Activities.Approvals;
-using Masterplan.Activities.Claims;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Upgrades;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Clusters.Status;
-using Masterplan.Host.Clusters.Upgrades;
-using Masterplan.Host.Pages.Forms;
-using Masterplan.Host.Pages.Parts;
-using Masterplan.Host.Pages.Runs;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Upgrades;
+using Masterplan.Operations.Monitoring.Status;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Runs.Reservations;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Runs;
+using Masterplan.Server.Pages.Forms;
+using Masterplan.Server.Pages.Parts;
+using Masterplan.Server.Pages.Runs;
 
-namespace Masterplan.Host.Pages.Clusters;
+namespace Masterplan.Server.Pages.Clusters;
 
 /// <summary>A person's no stops a run, and may leave its operation halfway. One finding stands for all of that.</summary>
 internal sealed class Rejections(
@@ -109,18 +109,7 @@ internal sealed class Rejections(
         if (run.FinishedAt is null)
             return new(Label, $"/runs/{run.Id}#actions");
 
-        if (Operation.Find(run.DefinitionId) is { } operation)
-        {
-            var input = RunInput.Of(run);
-            var fields =
-                from one in operation.Inputs
-                where one is { Label: not null, Kind: not InputKind.Spec } && input.Text(one).Length > 0
-                select KeyValuePair.Create(one.FormName, (string?)input.Text(one));
-            return new(Label, ClusterPath.Below(cluster.Cluster, operation.Page) + QueryString.Create(fields));
-        }
-
-        var own = await workflows.ListAsync(cluster.Cluster, cancellationToken);
-        var path = ClusterPath.Below(cluster.Cluster, $"workflows/{Uri.EscapeDataString(run.DefinitionId)}");
-        return own.Any(workflow => workflow.Id == run.DefinitionId) ? new(Label, path) : null;
+        var form = await RunAgain.PathAsync(run, cluster.Cluster, workflows, cancellationToken);
+        return form is null ? null : new(Label, form);
     }
 }

@@ -1,20 +1,21 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Access;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Bootstrap;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Plans;
-using Masterplan.Host.Clusters.Steering;
-using Masterplan.Host.Elsa.Requests;
-using Masterplan.Host.Pages.Clusters;
-using Masterplan.Host.Pages.Manual;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Bootstrap;
+using Masterplan.Operations.Plans;
+using Masterplan.Operations.Runs.Reservations;
+using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Runs;
+using Masterplan.Server.Api;
+using Masterplan.Server.Elsa.Requests;
+using Masterplan.Server.Pages.Clusters;
+using Masterplan.Server.Pages.Manual;
+using Masterplan.Server.SignIn;
 
-namespace Masterplan.Host.Pages.Forms;
+namespace Masterplan.Server.Pages.Forms;
 
 /// <summary>Every operation has a form, then a plan, and then starts its run.</summary>
 internal static class OperationPages
@@ -64,7 +65,8 @@ internal static class OperationPages
         var form = await ReadAsync(context);
         var name = form[Name];
         Caller.Require(name);
-        if (await context.Service<ClusterRegistry>().FindAsync(name, context.RequestAborted) is not null)
+        var isRepeated = context.Service<Receipts>().IsUsed(context.Request.KeyName(WorkflowIds.Bootstrap));
+        if (!isRepeated && await context.Service<ClusterRegistry>().FindAsync(name, context.RequestAborted) is not null)
             return await AskForNewAsync(context, form, [$"Cluster '{name}' exists. Choose another name, or change its spec on its page."]);
         return await SubmitAsync(Operation.Of<BootstrapOperation>(), new(name, "New cluster", IsNew: true), form, context,
             faults => AskForNewAsync(context, form, faults));
@@ -101,6 +103,9 @@ internal static class OperationPages
             var fields = await operation.FieldsAsync(new(context.RequestServices, RunInput.Of(name), context.RequestAborted));
             if (operation.Consent != Consent.LossesByName)
                 fields = [.. fields.Select(field => Proposed(field, context.Request))];
+            var earlier = await RunAgain.FindRunAsync(context, operation.Id);
+            if (earlier is not null)
+                fields = [.. fields.Select(field => RunAgain.Filled(field, operation, earlier))];
             var view = new FormView(new(name, operation.Label), [.. fields.Select(field => Filled(field, posted))], faults)
             {
                 Manual = ManualTopics.Operations.GetValueOrDefault(operation.Id),
@@ -128,30 +133,45 @@ internal static class OperationPages
             return await askAgain([]);
         try
         {
-            var plan = await operation.PlanAsync(new(context.RequestServices, RunInput.Of(subject.Cluster), context.RequestAborted), form);
-            var runs = context.Service<ClusterRuns>();
-            var isAdmin = context.User.IsAtLeast(AccessRole.Admin);
-            await runs.CheckAsync(plan.Operation.Id, plan.Input, isAdmin, context.RequestAborted);
-            if (!form.IsConfirmed)
-            {
-                AuditTrail.Describe($"Show the plan of '{plan.Operation.Id}'");
-                var preview = await context.Service<RunPreviews>().ReadAsync(plan.Operation, plan.Input, context.RequestAborted);
-                var advice = subject.IsNew ? SpecPreset.WarningsOf(plan.Input.Text(BootstrapOperation.Spec), subject.Cluster) : [];
-                preview = preview with { Warnings = [.. preview.Warnings, .. advice] };
-                return View.Of<PlanPage>(new PlanView(subject, form, plan, preview)).Answer();
-            }
-
-            var start = new StartRequest(plan.Operation.Id) { Input = plan.Input.Values };
-            if (form[LossApprovals.ConsentKey] is [_, ..] accepted)
-                start.Input[LossApprovals.ConsentKey] = accepted;
-            var run = await runs.StartAsync(start, isAdmin, context.RequestAborted);
-            RunOrigin.Explain(form[Reason]);
-            context.Concerns(subject.Cluster, run);
-            return View.SeeOther($"/runs/{run}", context);
+            return form.IsConfirmed
+                ? await StartAsync(operation, subject, form, context)
+                : await ShowPlanAsync(operation, subject, form, context);
         }
         catch (Exception exception) when (exception is MasterplanException or AlreadyRunningException)
         {
             return await askAgain(Faults(exception));
+        }
+    }
+
+    private static async Task<IResult> ShowPlanAsync(Operation operation, FormSubject subject, FormValues form, HttpContext context)
+    {
+        var token = context.RequestAborted;
+        var plan = await operation.PlanAsync(new(context.RequestServices, RunInput.Of(subject.Cluster), token), form);
+        await context.Service<StartChecks>().CheckAsync(plan.Operation.Id, plan.Input, context.User.IsAtLeast(AccessRole.Admin), token);
+
+        AuditTrail.Describe($"Show the plan of '{plan.Operation.Id}'");
+        var preview = await context.Service<RunPreviews>().ReadAsync(plan.Operation, plan.Input, token);
+        var advice = subject.IsNew ? SpecPreset.WarningsOf(plan.Input.Text(BootstrapOperation.Spec), subject.Cluster) : [];
+        preview = preview with { Warnings = [.. preview.Warnings, .. advice] };
+        return View.Of<PlanPage>(new PlanView(subject, form, plan.Effects, preview)).Answer();
+    }
+
+    private static async Task<IResult> StartAsync(Operation operation, FormSubject subject, FormValues form, HttpContext context)
+    {
+        var token = context.RequestAborted;
+        var sender = context.Sender(operation.Id, context.Request.FormFields());
+        var started = await context.Service<RunStarting>().StartAsync(sender, PrepareAsync, token);
+        RunOrigin.Explain(form[Reason]);
+        context.Concerns(subject.Cluster, started.Run);
+        return View.SeeOther($"/runs/{started.Run}", context);
+
+        async Task<RunRequest> PrepareAsync()
+        {
+            var plan = await operation.PlanAsync(new(context.RequestServices, RunInput.Of(subject.Cluster), token), form);
+            var start = new StartRequest(plan.Operation.Id) { Input = plan.Input.Values };
+            if (form[LossApprovals.ConsentKey] is [_, ..] accepted)
+                start.Input[LossApprovals.ConsentKey] = accepted;
+            return new(start);
         }
     }
 
@@ -162,13 +182,17 @@ internal static class OperationPages
         return new(posted, isConfirmed: posted[Confirmed] == "yes");
     }
 
-    /// <summary>A link may fill a field, but no spec. A value that is no choice becomes one, so that no other node is selected.</summary>
+    /// <summary>A link may fill a field, but no spec.</summary>
     public static FormField Proposed(FormField field, HttpRequest request)
     {
         if (field.Kind == FieldKind.Spec || request.Query[field.Name] is not [{ Length: > 0 } value])
             return field;
-        return field with { Value = value, Options = [.. field.Options.Union([value])] };
+        return WithValue(field, value);
     }
+
+    /// <summary>A value that is no choice becomes one, so that no other node is selected.</summary>
+    public static FormField WithValue(FormField field, string value) =>
+        field with { Value = value, Options = field.Kind == FieldKind.Choice ? [.. field.Options.Union([value])] : field.Options };
 
     public static FormField Filled(FormField field, FormValues? posted) =>
         posted is null ? field : field with { Value = posted[field.Name] };

@@ -1,13 +1,14 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Access;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Authoring;
+using Masterplan.Server.Api;
+using Masterplan.Server.SignIn;
 
-namespace Masterplan.Host.Pages.Forms;
+namespace Masterplan.Server.Pages.Forms;
 
-/// <summary>Asks for the inputs of a user's own workflow, and starts it for a cluster.</summary>
+/// <summary>A user's own workflow has a form, then a plan, and then starts its run for a cluster.</summary>
 internal static class OwnWorkflowPages
 {
     private const string Path = "/clusters/{name}/workflows/{id}";
@@ -21,32 +22,44 @@ internal static class OwnWorkflowPages
     private static async Task<IResult> AnswerAsync(string name, string id, HttpContext context)
     {
         var token = context.RequestAborted;
-        var workflow = (await context.Service<OwnWorkflows>().ListAsync(name, token)).FirstOrDefault(workflow => workflow.Id == id);
+        var workflow = await context.Service<OwnWorkflows>().FindAsync(name, id, token);
         if (workflow is null || await context.Service<ClusterRegistry>().FindAsync(name, token) is null)
             return Message.NotFound();
         if (HttpMethods.IsGet(context.Request.Method))
-            return Ask(name, workflow, null, []);
+            return Ask(name, workflow, workflow.FieldsOf(await RunAgain.FindRunAsync(context, id)), posted: null, []);
 
         var form = await OperationPages.ReadAsync(context);
+        if (form[OperationPages.Back].Length > 0)
+            return Ask(name, workflow, workflow.FieldsOf(null), form, []);
         try
         {
-            var started = await OwnRunEndpoint.StartAsync(name, workflow.Read(form), context);
-            return View.SeeOther($"/runs/{started.Run}", context);
+            return form.IsConfirmed ? await StartAsync(name, workflow, form, context) : await ShowPlanAsync(name, workflow, form, context);
         }
         catch (Exception exception) when (exception is MasterplanException or AlreadyRunningException)
         {
-            return Ask(name, workflow, form, OperationPages.Faults(exception));
+            return Ask(name, workflow, workflow.FieldsOf(null), form, OperationPages.Faults(exception));
         }
     }
 
-    private static IResult Ask(string cluster, OwnWorkflow workflow, FormValues? posted, IReadOnlyList<string> faults)
+    private static async Task<IResult> ShowPlanAsync(string cluster, OwnWorkflow workflow, FormValues form, HttpContext context)
     {
-        var fields = workflow.Fields.Append(workflow.Results).OfType<FormField>().Select(field => OperationPages.Filled(field, posted));
+        AuditTrail.Describe($"Show the plan of '{workflow.Name}'");
+        var preview = await OwnRunEndpoint.PlanAsync(cluster, workflow.Read(form), context);
+        return View.Of<PlanPage>(new PlanView(new(cluster, workflow.Name), form, [], preview)).Answer();
+    }
+
+    private static async Task<IResult> StartAsync(string cluster, OwnWorkflow workflow, FormValues form, HttpContext context)
+    {
+        var started = await OwnRunEndpoint.StartWithConsentAsync(cluster, workflow.Read(form), form[PlanView.ConsentField], context);
+        RunOrigin.Explain(form[OperationPages.Reason]);
+        return View.SeeOther($"/runs/{started.Run}", context);
+    }
+
+    private static IResult Ask(
+        string cluster, OwnWorkflow workflow, IEnumerable<FormField> inputs, FormValues? posted, IReadOnlyList<string> faults)
+    {
+        var fields = inputs.Append(workflow.Results).OfType<FormField>().Select(field => OperationPages.Filled(field, posted));
         var others = string.Concat(workflow.OtherClusters.Select(other => $" It also acts on cluster '{other}'."));
-        return OperationPages.Show(new(new(cluster, workflow.Name), [.. fields], faults)
-        {
-            About = $"{workflow.Description} This workflow starts at once, without a plan.{others}",
-            Button = "Start",
-        });
+        return OperationPages.Show(new(new(cluster, workflow.Name), [.. fields], faults) { About = workflow.Description + others });
     }
 }

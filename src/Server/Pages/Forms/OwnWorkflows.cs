@@ -1,37 +1,62 @@
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runbooks;
-using Masterplan.Host.Elsa.Definitions;
-using Masterplan.Host.Elsa.Definitions.Files;
-using Masterplan.Host.Pages.Runs;
-using Masterplan.Host.Setup;
+using Masterplan.Activities.Records;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Runbooks;
+using Masterplan.Operations.Setup;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Server.Elsa.Definitions.Files;
+using Masterplan.Server.Pages.Runs;
 
-namespace Masterplan.Host.Pages.Forms;
+namespace Masterplan.Server.Pages.Forms;
 
 /// <summary>The workflows that users have published for clusters.</summary>
-internal sealed class OwnWorkflows(IWorkflowDefinitions definitions, NamedRuns names, HostSetup host)
+internal sealed class OwnWorkflows(IWorkflowDefinitions definitions, NamedRuns names, HostSetup host, ClusterRegistry registry)
 {
-    /// <summary>A workflow whose steps name only other clusters is no action of this one.</summary>
     public async Task<IReadOnlyList<OwnWorkflow>> ListAsync(string cluster, CancellationToken cancellationToken)
     {
         var found = new List<OwnWorkflow>();
         foreach (var id in await names.OwnWorkflowsAsync(cancellationToken))
         {
-            if (await definitions.FindAsync(id, VersionOptions.Published, cancellationToken) is not { IsInternal: false } published)
-                continue;
-            if (OwnInputs.Misfits(published, cluster).Any())
-                continue;
-
-            var name = string.IsNullOrWhiteSpace(published.Name) ? id : published.Name;
-            found.Add(new(id, name, published.Description, OwnInputs.Of(published))
-            {
-                Results = host.Cloud is { IsRehearsal: true } ? ResultsFieldOf(published) : null,
-                OtherClusters = OwnInputs.OtherClusters(published, cluster),
-            });
+            if (await FindPublishedAsync(cluster, id, cancellationToken) is { } published)
+                found.Add(Describe(published, cluster));
         }
 
         return [.. found.OrderBy(workflow => workflow.Name, StringComparer.OrdinalIgnoreCase)];
+    }
+
+    /// <summary>With the choices for its fields. Null if the workflow is no action of this cluster.</summary>
+    public async Task<OwnWorkflow?> FindAsync(string cluster, string id, CancellationToken cancellationToken)
+    {
+        var isOwn = (await names.OwnWorkflowsAsync(cancellationToken)).Contains(id);
+        var published = isOwn ? await FindPublishedAsync(cluster, id, cancellationToken) : null;
+        return published is null ? null : await WithChoicesAsync(published, cluster, cancellationToken);
+    }
+
+    public async Task<OwnWorkflow> WithChoicesAsync(WorkflowDefinition workflow, string cluster, CancellationToken cancellationToken)
+    {
+        var known = await registry.FindAsync(cluster, cancellationToken);
+        return Describe(workflow, cluster) with
+        {
+            NodeInputs = [.. NodeInputs.Of(workflow)],
+            Nodes = known is null ? [] : [.. NodeInputs.NodesOf(known)],
+        };
+    }
+
+    /// <summary>A workflow whose steps name only other clusters is no action of this one.</summary>
+    private async Task<WorkflowDefinition?> FindPublishedAsync(string cluster, string id, CancellationToken cancellationToken)
+    {
+        var published = await definitions.FindAsync(id, VersionOptions.Published, cancellationToken);
+        return published is { IsInternal: false } && !OwnInputs.Misfits(published, cluster).Any() ? published : null;
+    }
+
+    private OwnWorkflow Describe(WorkflowDefinition workflow, string cluster)
+    {
+        var name = string.IsNullOrWhiteSpace(workflow.Name) ? workflow.DefinitionId : workflow.Name;
+        return new(workflow.DefinitionId, name, workflow.Description, OwnInputs.Of(workflow))
+        {
+            Results = host.Cloud is { IsRehearsal: true } ? ResultsFieldOf(workflow) : null,
+            OtherClusters = OwnInputs.OtherClusters(workflow, cluster),
+        };
     }
 
     private static FormField? ResultsFieldOf(WorkflowDefinition workflow)
@@ -48,37 +73,5 @@ internal sealed class OwnWorkflows(IWorkflowDefinitions definitions, NamedRuns n
         {
             Example = $"results:{items}",
         };
-    }
-}
-
-/// <summary>The inputs are those besides the cluster.</summary>
-internal sealed record OwnWorkflow(string Id, string Name, string? Description, IReadOnlyList<JsonObject> Inputs)
-{
-    /// <summary>Null outside a rehearsal, and if no step takes canned results.</summary>
-    public FormField? Results { get; init; }
-
-    public IReadOnlyList<string> OtherClusters { get; init; } = [];
-
-    public IEnumerable<FormField> Fields =>
-        from input in Inputs
-        let name = $"{input["name"]}"
-        let label = References.Text(input["displayName"]) is { Length: > 0 } shown ? shown : name
-        let isFlag = References.Text(input["type"]) == "Boolean" && !References.IsTrue(input["isArray"])
-        select new FormField(name, label, isFlag ? FieldKind.Check : FieldKind.Text);
-
-    /// <summary>An empty field gives no input.</summary>
-    public OwnRunRequest Read(FormValues form)
-    {
-        var values = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (var field in Fields)
-        {
-            if (form[field.Name].Length > 0)
-                values[field.Name] = form[field.Name];
-            else if (field.Kind == FieldKind.Check)
-                values[field.Name] = "false";
-        }
-
-        var results = form[CannedResults.InputKey];
-        return new(Id, values) { Results = string.IsNullOrWhiteSpace(results) ? null : new("Canned results", results) };
     }
 }

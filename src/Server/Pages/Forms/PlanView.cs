@@ -1,12 +1,11 @@
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle.Planning;
-using Masterplan.Activities.Scopes;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Plans;
-using Masterplan.Host.Pages.Parts;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Plans;
+using Masterplan.Operations.Runs.Reservations;
+using Masterplan.Server.Pages.Parts;
 
-namespace Masterplan.Host.Pages.Forms;
+namespace Masterplan.Server.Pages.Forms;
 
 /// <summary>A part of the plan's table. It has sentences, or steps.</summary>
 internal sealed record PlanGroup(string Title, Tone? Tone, IReadOnlyList<string> Sentences)
@@ -14,13 +13,22 @@ internal sealed record PlanGroup(string Title, Tone? Tone, IReadOnlyList<string>
     public IReadOnlyList<PlanRow> Rows { get; init; } = [];
 }
 
-internal sealed record PlanView(FormSubject Subject, FormValues Form, OperationPlan Plan, RunPreview Preview)
+internal sealed record PlanView(FormSubject Subject, FormValues Form, IReadOnlyList<string> Effects, RunPreview Preview)
 {
     public const string ConsentField = LossApprovals.ConsentKey;
 
-    public string Consent => $"{LossConsent.Of(Preview.Losses)}";
+    /// <summary>The fields that the plan's page adds to those of the form.</summary>
+    public static readonly string[] OwnFields =
+        [ConsentField, OperationPages.Name, OperationPages.Confirmed, OperationPages.Back, OperationPages.Reason];
 
-    public PlanTable Table => new(Preview, Plan.Effects);
+    /// <summary>A user's own workflow may also work on other clusters.</summary>
+    public IReadOnlyList<RunPreview> Others => (Preview as OwnRunPreview)?.OtherClusters ?? [];
+
+    public IReadOnlyList<string> Losses => [.. Others.Prepend(Preview).SelectMany(plan => plan.Losses)];
+
+    public string Consent => $"{RunPreview.ConsentTo([Preview, .. Others])}";
+
+    public PlanTable Table => new(Preview, Effects);
 }
 
 /// <summary>The effects are those that the form knows, besides the preview's.</summary>

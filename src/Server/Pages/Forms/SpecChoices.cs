@@ -2,9 +2,9 @@ using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Exoscale;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 
-namespace Masterplan.Host.Pages.Forms;
+namespace Masterplan.Server.Pages.Forms;
 
 public sealed record SpecChoice(string Value, string Label)
 {

@@ -1,7 +1,7 @@
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Bootstrap;
+using Masterplan.Operations.Clusters.Bootstrap;
 
-namespace Masterplan.Host.Pages.Forms;
+namespace Masterplan.Server.Pages.Forms;
 
 /// <summary>A spec with which the form of a new cluster begins: a preset of <c>init</c>, or without a name the defaults.</summary>
 internal sealed record SpecPreset(string Name, string Title, string About)

@@ -1,13 +1,14 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Access;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Pages.Clusters;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Runs.Reservations;
+using Masterplan.Operations.Setup;
+using Masterplan.Server.Api;
+using Masterplan.Server.Pages.Clusters;
+using Masterplan.Server.SignIn;
 
-namespace Masterplan.Host.Pages.Forms;
+namespace Masterplan.Server.Pages.Forms;
 
 /// <summary>The form of <c>masterplan maintenance --unlock</c>, which starts no run.</summary>
 internal static class UnlockPages

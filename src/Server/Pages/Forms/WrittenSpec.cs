@@ -1,8 +1,8 @@
-using Masterplan.Host.Elsa.Requests;
+using Masterplan.Server.Elsa.Requests;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 
-namespace Masterplan.Host.Pages.Forms;
+namespace Masterplan.Server.Pages.Forms;
 
 /// <summary>A spec's YAML as a tree that spec.js can change and write again. It may have faults, since forms return with them. Each key
 /// and scalar is a string with its YAML source, so that <c>3</c> and <c>"3"</c> stay different.</summary>

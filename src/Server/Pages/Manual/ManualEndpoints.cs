@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.StaticFiles;
 using Microsoft.Extensions.FileProviders;
 
-namespace Masterplan.Host.Pages.Manual;
+namespace Masterplan.Server.Pages.Manual;
 
 /// <summary>The manual needs no login, because it is public, and helps when nobody can sign in.</summary>
 internal static class ManualEndpoints

@@ -1,4 +1,4 @@
-namespace Masterplan.Host.Pages.Manual;
+namespace Masterplan.Server.Pages.Manual;
 
 /// <summary>The manual of this version. Its files lie beside the program as in the repository, so their links work.</summary>
 internal sealed class ManualFiles

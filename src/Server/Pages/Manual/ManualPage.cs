@@ -4,7 +4,7 @@ using Markdig.Renderers.Html;
 using Markdig.Syntax;
 using Markdig.Syntax.Inlines;
 
-namespace Masterplan.Host.Pages.Manual;
+namespace Masterplan.Server.Pages.Manual;
 
 /// <summary>A Markdown file as a page of the server. The file is its path in the repository.</summary>
 internal sealed record ManualPage(string File, string Title, string Html, IReadOnlyList<ManualSection> Sections)

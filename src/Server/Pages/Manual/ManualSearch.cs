@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Masterplan.Host.Pages.Manual;
+namespace Masterplan.Server.Pages.Manual;
 
 /// <summary>Ranks pages with BM25F: a word counts most in a title or among the keywords, then in a heading, then in the text.</summary>
 internal sealed partial class ManualSearch

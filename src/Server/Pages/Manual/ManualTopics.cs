@@ -1,8 +1,8 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Backups;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Backups;
 
-namespace Masterplan.Host.Pages.Manual;
+namespace Masterplan.Server.Pages.Manual;
 
 /// <summary>The pages to which forms and findings link.</summary>
 internal static class ManualTopics

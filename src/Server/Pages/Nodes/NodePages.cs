@@ -1,15 +1,15 @@
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Access;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Nodes;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Status;
-using Masterplan.Host.Elsa.Requests;
-using Masterplan.Host.Pages.Clusters;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Monitoring.Nodes;
+using Masterplan.Operations.Monitoring.Status;
+using Masterplan.Server.Api;
+using Masterplan.Server.Elsa.Requests;
+using Masterplan.Server.Pages.Clusters;
 
-namespace Masterplan.Host.Pages.Nodes;
+namespace Masterplan.Server.Pages.Nodes;
 
 internal sealed record NodeView(ClusterStatus Cluster, ClusterNode Node, PlannedNode Planned, NodeDetail Detail, NodeUnits Units);
 

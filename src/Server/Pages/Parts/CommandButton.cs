@@ -1,11 +1,11 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Clusters.Workers;
-using Masterplan.Host.Pages.Clusters;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Workers;
+using Masterplan.Operations.Runs;
+using Masterplan.Server.Pages.Clusters;
 
-namespace Masterplan.Host.Pages.Parts;
+namespace Masterplan.Server.Pages.Parts;
 
 /// <summary>The page that does the work of a command. Messages quote logs too, so a button never acts: it opens a page that asks.</summary>
 internal sealed record CommandButton(string Label, string Path, AccessRole Role = AccessRole.Operator)

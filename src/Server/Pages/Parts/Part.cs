@@ -1,7 +1,7 @@
-using Masterplan.Host.Access;
+using Masterplan.Operations.Access;
 using Microsoft.AspNetCore.Components;
 
-namespace Masterplan.Host.Pages.Parts;
+namespace Masterplan.Server.Pages.Parts;
 
 /// <summary>The base of all components.</summary>
 public abstract class Part : ComponentBase

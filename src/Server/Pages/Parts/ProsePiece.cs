@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Masterplan.Host.Pages.Parts;
+namespace Masterplan.Server.Pages.Parts;
 
 internal sealed partial record ProsePiece(string Text, bool IsCode = false, DateTimeOffset? At = null)
 {

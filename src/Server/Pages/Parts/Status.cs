@@ -1,6 +1,6 @@
-using Masterplan.Host.Clusters.Runs;
+using Masterplan.Operations.Runs;
 
-namespace Masterplan.Host.Pages.Parts;
+namespace Masterplan.Server.Pages.Parts;
 
 /// <summary>Each tone has a colour, and a mark for people who cannot see the colour.</summary>
 public enum Tone

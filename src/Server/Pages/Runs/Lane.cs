@@ -1,9 +1,9 @@
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Pages.Parts;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Setup;
+using Masterplan.Server.Pages.Parts;
 
-namespace Masterplan.Host.Pages.Runs;
+namespace Masterplan.Server.Pages.Runs;
 
 /// <summary>The steps that a run has executed on one node, or on the cluster as a whole.</summary>
 internal sealed record Lane(string Name, IReadOnlyList<RunStep> Steps, Status Status)

@@ -1,12 +1,12 @@
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Approvals;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Elsa.Definitions.Shipped;
-using Masterplan.Host.Pages.Parts;
+using Masterplan.Operations.Approvals;
+using Masterplan.Operations.Runs;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Runs;
+using Masterplan.Server.Api;
+using Masterplan.Server.Elsa.Definitions.Shipped;
+using Masterplan.Server.Pages.Parts;
 
-namespace Masterplan.Host.Pages.Runs;
+namespace Masterplan.Server.Pages.Runs;
 
 /// <summary>A run as people know it: by the name of its workflow, and by its cluster.</summary>
 public sealed record NamedRun(string Id, string Workflow, string? Cluster, Status Status, DateTimeOffset StartedAt)
@@ -18,6 +18,9 @@ public sealed record NamedRun(string Id, string Workflow, string? Cluster, Statu
     /// <summary>Whether it works on all clusters, as a shipped schedule or 'For each cluster' does.</summary>
     public bool ServesAll { get; init; }
 
+    /// <summary>Null unless it has worked on several clusters.</summary>
+    public IReadOnlyList<string>? Clusters { get; init; }
+
     public bool IsLate { get; init; }
 
     /// <summary>A sentence about a run that started late or was skipped.</summary>
@@ -28,7 +31,9 @@ public sealed record NamedRun(string Id, string Workflow, string? Cluster, Statu
 
     public string Path => $"/runs/{Id}";
 
-    public string? ShownCluster => ServesAll ? "All clusters" : Cluster;
+    public string? NamedClusters => Clusters is null ? Cluster : string.Join(", ", Clusters);
+
+    public string? ShownCluster => ServesAll ? "All clusters" : NamedClusters;
 
     public string Took(DateTimeOffset now) => Words.Took((FinishedAt ?? now) - StartedAt);
 }
@@ -44,6 +49,7 @@ internal sealed class NamedRuns(WorkflowNames workflows, IWorkflowInstances inst
         {
             FinishedAt = run.FinishedAt,
             Cloud = run.Cloud,
+            Clusters = run.Clusters,
             IsLate = run.IsLate,
             Delay = run.Delay,
             StartedBy = run.StartedBy,

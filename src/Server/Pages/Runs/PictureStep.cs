@@ -1,6 +1,6 @@
-using Masterplan.Host.Pages.Parts;
+using Masterplan.Server.Pages.Parts;
 
-namespace Masterplan.Host.Pages.Runs;
+namespace Masterplan.Server.Pages.Runs;
 
 public enum StepKind
 {

@@ -1,4 +1,4 @@
-namespace Masterplan.Host.Pages.Runs;
+namespace Masterplan.Server.Pages.Runs;
 
 /// <summary>The lines beside one step of the picture, by column. They arrive from above, bend at the step, and continue below.</summary>
 public sealed record Rail(int Column, IReadOnlyList<int> Above, IReadOnlyList<(int From, int To)> Bends, IReadOnlyList<int> Below)

@@ -1,10 +1,10 @@
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Elsa.Definitions.Shipped;
-using Masterplan.Host.Elsa.Requests;
+using Masterplan.Operations.Runs;
+using Masterplan.Server.Api;
+using Masterplan.Server.Elsa.Definitions.Shipped;
+using Masterplan.Server.Elsa.Requests;
 
-namespace Masterplan.Host.Pages.Runs;
+namespace Masterplan.Server.Pages.Runs;
 
 internal sealed record RunListView(RunListQuery Query, IReadOnlyList<NamedRun> Runs, long Total, IReadOnlyList<string> WorkflowUpdates,
     DateTimeOffset Now)

@@ -1,12 +1,12 @@
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Pages.Parts;
+using Masterplan.Operations.Runs;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
+using Masterplan.Server.Pages.Parts;
 
-namespace Masterplan.Host.Pages.Runs;
+namespace Masterplan.Server.Pages.Runs;
 
 /// <summary>Joins the definitions of a run and its child runs with their executions. Child runs of one step are drawn as one.</summary>
 internal sealed class RunPicture(RunTree tree, IWorkflowDefinitions definitions, IActivityRegistry activities, DateTimeOffset now,

@@ -1,19 +1,22 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Approvals;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Clusters.Runbooks;
-using Masterplan.Host.Clusters.Runs;
+using Masterplan.Operations.Approvals;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Runbooks;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Runs.Reservations;
+using Masterplan.Operations.Steering;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Activities;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Activities.Scheduling;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Definitions;
-using Masterplan.Runtime.Json;
 using Masterplan.Runtime.Runs;
+using Masterplan.Server.Api;
+using Masterplan.Server.Pages.Forms;
 
-namespace Masterplan.Host.Pages.Runs;
+namespace Masterplan.Server.Pages.Runs;
 
 internal sealed record RunView(NamedRun Run, RunDetail Detail, RunTree Tree, DateTimeOffset Now)
 {
@@ -38,6 +41,12 @@ internal sealed record RunView(NamedRun Run, RunDetail Detail, RunTree Tree, Dat
 
     public required IReadOnlyList<WorkflowInstance> Webhooks { get; init; }
 
+    /// <summary>The fields with which a person corrects the run's inputs. Empty if it takes no correction.</summary>
+    public required IReadOnlyList<FormField> Correction { get; init; }
+
+    /// <summary>For an ended run: the form of its workflow, filled in.</summary>
+    public required string? AgainPath { get; init; }
+
     public WorkflowInstance Instance => Tree.Instances[0];
 
     public int StepsDone => StepsDoneIn(Detail);
@@ -48,7 +57,7 @@ internal sealed record RunView(NamedRun Run, RunDetail Detail, RunTree Tree, Dat
     public IReadOnlyList<(string Name, string Value)> Inputs =>
     [
         .. from name in Instance.Input.Keys.Except(NotGiven)
-           let text = Text(Instance.Input[name])
+           let text = OwnInputs.TextOf(Instance.Input[name])
            where !string.IsNullOrWhiteSpace(text)
            select (name, text),
     ];
@@ -72,24 +81,30 @@ internal sealed record RunView(NamedRun Run, RunDetail Detail, RunTree Tree, Dat
 
     public string? InputOf(Incident incident, string name) =>
         RunDetail.Input(Tree.Instances.First(instance => instance.Id == incident.InstanceId), name);
-
-    private static string Text(object? value) => value switch
-    {
-        null => "",
-        string text => text,
-        _ => RuntimeJson.Serialize(value),
-    };
 }
 
 internal sealed class RunReader(IWorkflowInstances instances, IWorkflowDefinitions definitions, IActivityRegistry activities,
-    IRunHistory history, RunDetails details, ClusterRegistry registry, RunClouds clouds, NamedRuns names, RunStarters starters,
-    RunVerdicts verdicts, ApprovalDesk approvals, TimeProvider clock)
+    IRunHistory history, RunDetails details, ClusterRegistry registry, RunClouds clouds, NamedRuns names, RunOrigins starters,
+    RunVerdicts verdicts, ApprovalDesk approvals, InputCorrections corrections, OwnWorkflows own, TimeProvider clock)
 {
     public async Task<LivePage?> FindAsync(string id, CancellationToken cancellationToken)
     {
         if (await instances.FindAsync(id, cancellationToken) is not { } run)
             return null;
         return new(token => ReadAsync(id, token), happened => Concerns(run, happened));
+    }
+
+    /// <summary>Null unless a step of the run itself has failed, and its workflow is a user's own.</summary>
+    public async Task<OwnWorkflow?> FindCorrectionAsync(WorkflowInstance run, CancellationToken cancellationToken)
+    {
+        if (run.FinishedAt is not null || run.IncidentCount == 0)
+            return null;
+
+        var workflow = await corrections.FindWorkflowAsync(run, cancellationToken);
+        if (workflow is null)
+            return null;
+
+        return await own.WithChoicesAsync(workflow, RunInput.Of(run).Cluster, cancellationToken);
     }
 
     private static bool Concerns(WorkflowInstance run, RunEvent happened) =>
@@ -111,12 +126,17 @@ internal sealed class RunReader(IWorkflowInstances instances, IWorkflowDefinitio
             CorrelationId = id,
             Ascending = true,
         };
+        var instance = tree.Instances[0];
+        var hasCluster = run.Cluster is not null && await registry.FindAsync(run.Cluster, cancellationToken) is not null;
+        var mayRunAgain = hasCluster && instance.IsRoot && instance.FinishedAt is not null;
         return View.Of<RunPage>(new RunView(run, detail, tree, now)
         {
-            Origin = await starters.FindAsync(tree.Instances[0], cancellationToken),
+            Correction = [.. (await FindCorrectionAsync(instance, cancellationToken))?.FieldsOf(instance) ?? []],
+            AgainPath = mayRunAgain ? await RunAgain.PathAsync(instance, run.Cluster!, own, cancellationToken) : null,
+            Origin = await starters.FindAsync(instance, cancellationToken),
             Verdicts = await verdicts.ListAsync(tree, cancellationToken),
             Approvals = await approvals.OfRunAsync(tree, cancellationToken),
-            HasCluster = run.Cluster is not null && await registry.FindAsync(run.Cluster, cancellationToken) is not null,
+            HasCluster = hasCluster,
             Picture = await new RunPicture(tree, definitions, activities, now, cancellationToken)
             {
                 IsQueued = detail is { Queued.Count: > 0 } && tree.Instances.Count == 1,

@@ -1,14 +1,14 @@
 using Masterplan.Activities.Drills;
-using Masterplan.Host.Clusters.Backups;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Clusters.Upgrades;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Backups;
+using Masterplan.Operations.Clusters.Upgrades;
+using Masterplan.Operations.Runs;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Pages.Runs;
+namespace Masterplan.Server.Pages.Runs;
 
 internal sealed record RunVerdict(string Title, bool HasPassed, string Summary, IReadOnlyList<string> Problems);
 

@@ -1,8 +1,8 @@
-using Masterplan.Host.Clusters.Runs;
+using Masterplan.Operations.Runs;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 
-namespace Masterplan.Host.Pages.Runs;
+namespace Masterplan.Server.Pages.Runs;
 
 /// <summary>A step that waits, and for what. Steps of the same name count as one.</summary>
 internal sealed record RunWait(string Step, string Reason, DateTimeOffset? Until = null)

@@ -1,10 +1,10 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Runs;
+using Masterplan.Operations.Runs;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Runs;
 
-namespace Masterplan.Host.Pages.Runs;
+namespace Masterplan.Server.Pages.Runs;
 
 /// <summary>Separates the runs that people want to see from the scheduled checks that found nothing to do.</summary>
 internal sealed class RunsWithWork(IWorkflowInstances instances, ChangeLog changes)

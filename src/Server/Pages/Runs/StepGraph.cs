@@ -1,4 +1,4 @@
-namespace Masterplan.Host.Pages.Runs;
+namespace Masterplan.Server.Pages.Runs;
 
 /// <summary>The steps of one container in reading order: each comes after all that lead to it, and a branch stays together.
 /// <c>Next</c> holds the indexes of each step's successors. Connections that lead back are left out.</summary>

@@ -1,7 +1,7 @@
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 
-namespace Masterplan.Host.Pages.Runs;
+namespace Masterplan.Server.Pages.Runs;
 
 /// <summary>
 /// The steps of a container that one instance is at, and those that it can still reach. The store cannot answer this: it has a step

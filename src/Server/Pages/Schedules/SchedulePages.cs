@@ -1,13 +1,14 @@
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Access;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Schedules;
-using Masterplan.Host.Pages.Forms;
-using Masterplan.Host.Pages.Runs;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Schedules;
 using Masterplan.Runtime.Authoring;
+using Masterplan.Server.Api;
+using Masterplan.Server.Elsa.Requests;
+using Masterplan.Server.Pages.Forms;
+using Masterplan.Server.Pages.Runs;
 
-namespace Masterplan.Host.Pages.Schedules;
+namespace Masterplan.Server.Pages.Schedules;
 
 internal sealed record SchedulesView(IReadOnlyList<ScheduleRow> Schedules);
 
@@ -79,7 +80,8 @@ internal static class SchedulePages
             return View.Of<RunNowPage>(again).Answer(StatusCodes.Status400BadRequest);
         }
 
-        var run = await board.RunNowAsync(id, LossConsent.Parse(form[PlanView.ConsentField]), token);
+        var sender = context.Steerer(context.Request.FormFields());
+        var run = await board.RunNowAsync(sender, id, LossConsent.Parse(form[PlanView.ConsentField]), token);
         RunOrigin.Explain(form[OperationPages.Reason]);
         context.Concerns(null, run);
         return View.SeeOther($"/runs/{run}", context);

@@ -1,10 +1,10 @@
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Schedules;
-using Masterplan.Host.Clusters.Status;
-using Masterplan.Host.Pages.Clusters;
-using Masterplan.Host.Pages.Schedules;
+using Masterplan.Operations.Monitoring.Status;
+using Masterplan.Operations.Schedules;
+using Masterplan.Server.Pages.Clusters;
+using Masterplan.Server.Pages.Schedules;
 
-namespace Masterplan.Host.Pages.Timeline;
+namespace Masterplan.Server.Pages.Timeline;
 
 /// <summary>Derives events from the calendars of clusters, from their care and from schedules.</summary>
 internal static class Outlook

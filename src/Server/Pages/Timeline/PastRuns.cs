@@ -1,15 +1,15 @@
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Pages.Runs;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Runs;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Runs;
+using Masterplan.Server.Api;
+using Masterplan.Server.Pages.Runs;
 
-namespace Masterplan.Host.Pages.Timeline;
+namespace Masterplan.Server.Pages.Timeline;
 
 /// <summary>Finds the runs that have worked since some time. A schedule's run for all clusters appears as its run for each.</summary>
-internal sealed class PastRuns(IWorkflowInstances instances, NamedRuns names, RunStarters starters, RunsWithWork work)
+internal sealed class PastRuns(IWorkflowInstances instances, NamedRuns names, RunOrigins starters, RunsWithWork work)
 {
     /// <summary>For the successes, and again for the other runs, so that no number of successes hides a failure.</summary>
     public const int MostRead = 500;

@@ -1,7 +1,7 @@
-using Masterplan.Host.Pages.Parts;
-using Masterplan.Host.Pages.Runs;
+using Masterplan.Server.Pages.Parts;
+using Masterplan.Server.Pages.Runs;
 
-namespace Masterplan.Host.Pages.Timeline;
+namespace Masterplan.Server.Pages.Timeline;
 
 /// <summary>Later kinds are drawn above earlier ones.</summary>
 internal enum EventKind

@@ -1,12 +1,12 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Schedules;
-using Masterplan.Host.Clusters.Status;
-using Masterplan.Host.Elsa.Requests;
-using Masterplan.Host.Pages.Runs;
-using Masterplan.Host.Pages.Schedules;
+using Masterplan.Operations.Monitoring.Status;
+using Masterplan.Operations.Schedules;
+using Masterplan.Server.Elsa.Requests;
+using Masterplan.Server.Pages.Runs;
+using Masterplan.Server.Pages.Schedules;
 
-namespace Masterplan.Host.Pages.Timeline;
+namespace Masterplan.Server.Pages.Timeline;
 
 internal sealed record TimelineView(int Days, Period Past, Period Coming)
 {

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
-using Masterplan.Activities.Tests;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Services;
 
@@ -29,7 +29,7 @@ internal static class OidcServer
             cmp -s "$0/package-lock.json" installed && exit
             cp "$0"/package*.json . && npm ci --no-audit --no-fund --ignore-scripts --loglevel=error && cp package-lock.json installed
             """;
-        string[] arguments = [".", "sh", "-c", Script, Repository.PathOf("tests", "Services", "Oidc")];
+        string[] arguments = [".", "sh", "-c", Script, Repository.PathOf("tests", "Support", "Services", "Oidc")];
         using var npm = Process.Start(new ProcessStartInfo("flock", arguments) { WorkingDirectory = folder })!;
         await npm.WaitForExitAsync();
         return npm.ExitCode == 0 ? folder : throw new InvalidOperationException($"`npm ci` has failed in '{folder}'.");

@@ -1,6 +1,6 @@
 using Amazon.Runtime;
 using Amazon.S3;
-using Masterplan.Activities.Tests;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Services;
 
@@ -26,7 +26,7 @@ public sealed class S3Server : IAsyncDisposable
         var server = new S3Server();
         try
         {
-            server._process = ServerProcess.Start(["/usr/bin/python3", Repository.PathOf("tests/Services/S3/swift-s3.py"), server._folder, $"{server._port}", Key, Secret], "TERM");
+            server._process = ServerProcess.Start(["/usr/bin/python3", Repository.PathOf("tests/Support/Services/S3/swift-s3.py"), server._folder, $"{server._port}", Key, Secret], "TERM");
             await server._process.UntilAsync(server.IsAnsweringAsync, cancellationToken);
             return server;
         }

@@ -1,6 +1,6 @@
 using System.Text;
-using Masterplan.Activities.Tests;
 using Masterplan.Lab.Linux;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Lab.Tests.Commands;
 

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Commands;
 using Masterplan.Activities.Nodes.Programs;
-using Masterplan.Activities.Tests;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Lab.Tests.Nodes;
 

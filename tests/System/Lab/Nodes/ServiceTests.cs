@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Tests;
 using Masterplan.Lab.Linux;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Lab.Tests.Nodes;
 

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Masterplan.Activities.Tests;
+using Masterplan.Tests.Support;
 using YamlDotNet.Core;
 using YamlDotNet.Serialization;
 

@@ -3,9 +3,9 @@ using System.Diagnostics;
 using System.Net.Http.Headers;
 using System.Net.Http.Json;
 using System.Text.Json;
-using Masterplan.Activities.Tests;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Services;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Rehearsals.Compose;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Text;
 using Masterplan.Host.Commands;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 
 namespace Masterplan.Rehearsals.Harness;
 

@@ -1,8 +1,8 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using static Masterplan.Activities.Tests.Health.Snapshots;
 

@@ -18,6 +18,9 @@ public sealed class WaitForLabel : ClusterActivity, IUnplanned
     {
         var api = await scope.AnyApiServerAsync();
         var node = await api.NodeAsync(scope.Context.Get(Node)!, scope.CancellationToken);
-        return node?.Metadata.Labels.ContainsKey("ready-for-work") == true ? Progress.Done : Progress.NotYet("The label is missing");
+        if (node?.Metadata.Labels?.ContainsKey("ready-for-work") != true)
+            return Progress.NotYet("The label is missing");
+
+        return Progress.Done;
     }
 }

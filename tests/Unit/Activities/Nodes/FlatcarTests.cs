@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Activities.Tests.Nodes;
 
@@ -9,7 +10,7 @@ public sealed partial class FlatcarTests
     /// <summary>From flatcar/baselayout (Makefile, tmpfiles.d/baselayout.conf), the kernel's package, and systemd's mounts.</summary>
     private static readonly string[] Folders = ["/dev", "/lib/modules", "/opt/bin", "/proc", "/sys/fs/bpf", "/sys/fs/cgroup"];
 
-    private static readonly string Golden = Repository.PathOf("tests", "Activities.Tests", "Golden");
+    private static readonly string Golden = Repository.PathOf("tests", "Unit", "Activities", "Golden");
 
     [Fact]
     public void Archives_are_unpacked_into_folders_of_flatcar_or_of_their_unit()

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Activities.Tests.Workflows;
@@ -12,7 +13,7 @@ public sealed class ReleasedWorkflowsTests
 
     public static TheoryData<string> Folders =>
     [
-        .. Directory.GetDirectories(Repository.PathOf("tests", "ReleasedWorkflows"))
+        .. Directory.GetDirectories(Repository.PathOf("tests", "Released", "Workflows"))
             .Select(folder => Path.GetRelativePath(Repository.Root, folder)),
         "workflows",
     ];
@@ -43,7 +44,7 @@ public sealed class ReleasedWorkflowsTests
         var ours = host.Services.GetRequiredService<IActivityRegistry>().Descriptors.Where(one => one.Namespace == "Masterplan").ToList();
         var inputs = ours.SelectMany(one => one.Inputs.Where(input => !input.IsBrowsable).Select(input => $"{one.Name}.{input.Name}"));
 
-        string[] ofLoop = ["OperationFrame", "NodeTurn", "BeginNodeTurn", "WaitForNodeReturn", "WaitForWorkloads"];
+        string[] ofLoop = ["OperationFrame", "ConfirmLosses", "NodeTurn", "BeginNodeTurn", "WaitForNodeReturn", "WaitForWorkloads"];
         string[] ofHooks = ["RunHooksBefore", "RunHooksAfter", "RunDetachedHooks"];
         ours.Where(one => !one.IsBrowsable).Select(one => one.Name).ShouldBe(["PrepareNode", "StopControlPlane", .. ofLoop, .. ofHooks], ignoreOrder: true);
         inputs.ShouldBe(["LowerWorkers.Workers", "RestartAgents.Node", "RestoreEtcd.Node", "StageEtcdRestore.Node"], ignoreOrder: true);

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Activities.Tests.Workflows;
 

@@ -15,7 +15,7 @@ public sealed class VerdictPortsTests
         ChooseFirstMaster.Master ChooseFirstWorker.Worker ChooseNewestData.Backup ChooseNextOperation.Inputs
         ChooseNextOperation.Operation ChoosePatch.Chosen ChoosePatch.Previous ChoosePatch.Watch
         ChooseWorkerToRepair.Worker DecideReplacement.Replace FindMissedVersion.Missed GetObjects.Count
-        GetObjects.Objects LetSoak.Plan LetSoak.Time LetSoak.WasRejected ListNodes.Count ListNodes.First
+        GetObjects.Objects LetSoak.Plan LetSoak.Time LetSoak.WasRejected ListNodes.Count ListNodes.Details ListNodes.First
         NextNodeToReboot.IsMaster NextNodeToReboot.Next PlanCluster.KubernetesVersion PlanCluster.MaxUnavailable
         PlanRollback.NeedsProof PlanRollback.Target RebootInstance.Rebooted RejectPatch.MustRollBack
         RestartKubelet.Restarted ReviveMasters.NeedsRestore TestAccount.FirstSpec TestAccount.LastSpec TestAccount.Target

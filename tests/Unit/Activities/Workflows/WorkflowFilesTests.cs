@@ -2,6 +2,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Activities.Tests.Workflows;

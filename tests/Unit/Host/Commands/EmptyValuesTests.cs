@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Commands;
+using Masterplan.Operations.Catalog;
 
 namespace Masterplan.Host.Tests.Commands;
 

@@ -1,7 +1,6 @@
 using Masterplan.Host.Commands;
-using Masterplan.Host.Setup;
 
-namespace Masterplan.Host.Tests.Setup;
+namespace Masterplan.Host.Tests.Commands;
 
 public sealed class HintsTests
 {
@@ -50,5 +49,5 @@ public sealed class HintsTests
     public void A_relative_data_folder_is_named_in_full() =>
         Of("mp", "status", "--data", "here").Rewrite("`masterplan runs`").ShouldContain(Path.GetFullPath("here"));
 
-    private static Hints Of(string name, params string[] call) => new(new(name), new(() => RootCommandFactory.Create().Parse(call)));
+    private static CommandHints Of(string name, params string[] call) => new(new(name), new(() => RootCommandFactory.Create().Parse(call)));
 }

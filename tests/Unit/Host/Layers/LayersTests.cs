@@ -1,40 +1,79 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Tests;
+using Masterplan.Tests.Support;
 
-namespace Masterplan.Host.Tests.Floors;
+namespace Masterplan.Host.Tests.Layers;
 
-public sealed class FloorsTests
+public sealed class LayersTests
 {
-    private const string Compatibility = "src/Activities/Compatibility";
+    private const string Compatibility = "src/Activities/Workflows/Compatibility";
 
     private static readonly SourceMap Sources = new();
 
+    public static TheoryData<string> Projects => [.. LayerOrder.Projects];
+
     [Theory]
-    [InlineData("src/Runtime")]
-    [InlineData("src/Activities")]
-    [InlineData("src/Host")]
-    [InlineData("src/Host/Clusters")]
-    public void Folders_refer_only_to_folders_that_are_drawn_below_them(string root)
+    [MemberData(nameof(Projects))]
+    public void Folders_refer_only_to_the_layers_below_them(string project)
     {
-        var floors = DrawnFloors(root);
-        var folders = Sources.Types.Select(type => type.FolderBelow(root)).OfType<string>();
-        floors.Keys.ShouldBe(folders.Distinct(), ignoreOrder: true);
+        var heights = LayerOrder.Of(project);
+        var layers = Sources.Types.Where(type => type.IsBelow(project))
+            .Select(type => type.Folder)
+            .Distinct()
+            .ToDictionary(folder => folder, LayerOrder.Around);
+        heights.Keys.ShouldBe(layers.Values.Distinct(), ignoreOrder: true);
 
         var crossings = (
             from reference in Sources.References
-            let user = reference.From.FolderBelow(root)
-            let used = reference.To.FolderBelow(root)
+            let user = layers.GetValueOrDefault(reference.From.Folder)
+            let used = layers.GetValueOrDefault(reference.To.Folder)
             where user is not null && used is not null && user != used
-            select (Reference: reference, IsDownward: floors[used] < floors[user]))
+            select (Reference: reference, IsDownward: heights[used] < heights[user]))
             .ToLookup(crossing => crossing.IsDownward, crossing => crossing.Reference);
 
         crossings[true].ShouldNotBeEmpty();
         crossings[false].ShouldBeEmpty();
     }
 
+    [Fact]
+    public void Operations_know_neither_the_command_line_nor_the_pages()
+    {
+        using var module = UsedTypes.Read("Masterplan.Operations");
+        var libraries = module.AssemblyReferences.Select(library => library.Name).ToList();
+
+        libraries.ShouldContain("Masterplan.Activities");
+        libraries.ShouldNotContain(name => Regex.IsMatch(name, "CommandLine|Spectre|Razor|AspNetCore.Components"));
+    }
+
+    [Fact]
+    public void The_architecture_page_has_a_line_for_each_top_folder()
+    {
+        var page = File.ReadAllText(Repository.PathOf("docs/architecture.md"));
+        var projects = Sources.Types.Select(type => type.Folder.Split('/')).GroupBy(parts => parts[1]);
+
+        foreach (var project in projects)
+        {
+            var folders = project.Where(parts => parts.Length > 2).Select(parts => parts[2]).Distinct().ToList();
+            var section = page.Split($"### `src/{project.Key}`")[1].Split("\n#")[0];
+            var rows = Regex.Matches(section, @"^\| `(\w+)` \|", RegexOptions.Multiline).Select(row => row.Groups[1].Value);
+
+            rows.ShouldBe(folders, ignoreOrder: true, project.Key);
+            folders.Count.ShouldBeLessThanOrEqualTo(15, project.Key);
+        }
+    }
+
+    [Fact]
+    public void The_files_that_the_architecture_page_names_exist()
+    {
+        var page = File.ReadAllText(Repository.PathOf("docs/architecture.md"));
+        var paths = Regex.Matches(page, @"`(\w+/[\w/-]+\.(cs|json))`").Select(path => path.Groups[1].Value).ToList();
+
+        paths.ShouldNotBeEmpty();
+        paths.Where(path => !File.Exists(Repository.PathOf(path)) && !File.Exists(Repository.PathOf("src", path))).ShouldBeEmpty();
+    }
+
     [Theory]
     [InlineData("src/Activities")]
-    [InlineData("src/Host/Clusters")]
+    [InlineData("src/Operations")]
     public void No_folders_form_a_cycle_at_any_depth(string root)
     {
         var edges = Sources.References
@@ -58,7 +97,7 @@ public sealed class FloorsTests
     public void An_internal_type_has_the_namespace_of_its_folder() =>
         Sources.Types
             .Where(type => !type.Definition.IsPublic)
-            .Where(type => type.Folder != SourceMap.FolderOf(type.Definition.Namespace))
+            .Where(type => type.Definition.Namespace != LayerOrder.NamespaceOf(type.Folder))
             .ShouldBeEmpty();
 
     [Fact]
@@ -74,6 +113,7 @@ public sealed class FloorsTests
     public void No_project_imports_our_namespaces_for_all_its_files() =>
         Directory.GetDirectories(Repository.PathOf("src"))
             .SelectMany(project => Directory.GetFiles(project, "*.csproj"))
+            .Append(Repository.PathOf("src/Program.props"))
             .SelectMany(File.ReadLines)
             .ShouldNotContain(line => line.Contains("<Using Include=\"Masterplan", StringComparison.Ordinal));
 
@@ -85,19 +125,4 @@ public sealed class FloorsTests
             .SelectMany(file =>
                 File.ReadLines(file).Select((line, number) => (line.Length, Place: $"{file}:{number + 1}")))
             .Where(line => line.Length > 140).Select(line => line.Place).ShouldBeEmpty();
-
-    /// <summary>In the drawing, the indented lines below a root are its floors, the highest first.</summary>
-    private static Dictionary<string, int> DrawnFloors(string root)
-    {
-        var lines = File.ReadLines(Repository.PathOf("docs/architecture.md"))
-            .SkipWhile(line => line != root)
-            .Skip(1)
-            .TakeWhile(line => line.StartsWith(' '));
-
-        var folders =
-            from line in lines.Reverse().Index()
-            from name in Regex.Matches(line.Item, @"[A-Z]\w+")
-            select (name.Value, line.Index);
-        return folders.ToDictionary();
-    }
 }

@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Tests;
+using Masterplan.Tests.Support;
 using Mono.Cecil;
 
-namespace Masterplan.Host.Tests.Floors;
+namespace Masterplan.Host.Tests.Layers;
 
 /// <summary>The top-level types of <c>src</c>, their folders, and their references to each other.</summary>
 internal sealed partial class SourceMap
@@ -34,7 +34,7 @@ internal sealed partial class SourceMap
 
     public IReadOnlyList<Reference> References { get; }
 
-    public static string FolderOf(string space) => "src" + space["Masterplan".Length..].Replace('.', '/');
+    private static string FolderOf(string space) => "src" + space["Masterplan".Length..].Replace('.', '/');
 
     private IEnumerable<Reference> Compiled()
     {
@@ -125,11 +125,9 @@ internal sealed class SourceType(TypeDefinition definition, string folder, strin
     /// <summary>Its whole file, without comments.</summary>
     public string Code => code;
 
-    public bool IsIn(string root) => folder == root || FolderBelow(root) is not null;
+    public bool IsIn(string root) => folder == root || IsBelow(root);
 
-    /// <summary>The direct subfolder of the root that contains this type, or null.</summary>
-    public string? FolderBelow(string root) =>
-        folder.StartsWith($"{root}/", StringComparison.Ordinal) ? folder[root.Length..].Split('/')[1] : null;
+    public bool IsBelow(string root) => folder.StartsWith($"{root}/", StringComparison.Ordinal);
 
     /// <summary>Whether the other type's name can mean that type in this file.</summary>
     public bool Sees(SourceType other)

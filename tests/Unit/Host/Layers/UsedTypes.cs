@@ -3,7 +3,7 @@ using Mono.Cecil;
 using ICustomAttributeProvider = Mono.Cecil.ICustomAttributeProvider;
 using MethodBody = Mono.Cecil.Cil.MethodBody;
 
-namespace Masterplan.Host.Tests.Floors;
+namespace Masterplan.Host.Tests.Layers;
 
 /// <summary>Finds the types that compiled code uses. Lambdas and async methods are nested types.</summary>
 internal static class UsedTypes

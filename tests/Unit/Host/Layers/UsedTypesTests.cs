@@ -1,6 +1,6 @@
 using System.ComponentModel;
 
-namespace Masterplan.Host.Tests.Floors;
+namespace Masterplan.Host.Tests.Layers;
 
 public sealed class UsedTypesTests
 {

@@ -1,5 +1,8 @@
+using Masterplan.Activities.Prerequisites;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 using Masterplan.Runtime.Authoring;
+using Masterplan.Server.Elsa.Descriptors;
 
 namespace Masterplan.Host.Tests.Manual;
 
@@ -16,7 +19,7 @@ internal static class ActivityReference
         page.Paragraph("Masterplan's activities retry transient faults until their deadline. These inputs control that.");
         page.Table(Columns, activities.First(IsDurable).Inputs.Where(IsRetryInput).Select(Row));
 
-        var categories = activities.GroupBy(activity => (activity.Namespace, Category: Host.Elsa.Descriptors.Palette.CategoryOf(activity)))
+        var categories = activities.GroupBy(activity => (activity.Namespace, Category: Palette.CategoryOf(activity)))
             .OrderByDescending(group => group.Key.Namespace, StringComparer.Ordinal)
             .ThenBy(group => group.Key.Category, StringComparer.OrdinalIgnoreCase);
         foreach (var category in categories)
@@ -52,8 +55,15 @@ internal static class ActivityReference
             activity.Description,
             bodies.Count > 0 ? $"Inner steps: {Markdown.Codes(bodies)}." : null,
             outcomes.Count > 1 ? $"Outcomes: {Markdown.Codes(outcomes)}." : null));
+        var needs = NeedsAttribute.Of(activity.ClrType);
+        page.Paragraph(Markdown.Sentences(
+            ListOf("It needs", needs.Select(need => Prerequisites.Required.GetValueOrDefault(need)?.What)),
+            ListOf("It provides", needs.Select(need => Prerequisites.Provided.GetValueOrDefault(need)?.What))));
         page.Table(Columns, [.. inputs.OrderBy(input => input.Order).Select(Row), .. outputs.Select(Row)]);
     }
+
+    private static string? ListOf(string beginning, IEnumerable<string?> items) =>
+        string.Join("; ", items.OfType<string>()) is [_, ..] list ? $"{beginning} {list}." : null;
 
     private static string[] Row(InputDescriptor input)
     {

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Specs;
-using Masterplan.Activities.Tests;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Host.Tests.Manual;
 

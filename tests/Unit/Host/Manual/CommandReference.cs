@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Masterplan.Host.Commands;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 
 namespace Masterplan.Host.Tests.Manual;
 

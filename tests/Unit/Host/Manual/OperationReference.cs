@@ -1,5 +1,5 @@
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
 
 namespace Masterplan.Host.Tests.Manual;
 

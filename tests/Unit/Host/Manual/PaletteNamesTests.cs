@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Tests;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Host.Tests.Manual;

@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Tests;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Rehearsal.Faults;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Host.Tests.Manual;
@@ -32,6 +32,9 @@ public sealed partial class ReferenceTests
         var activities = server.Services.GetRequiredService<IActivityRegistry>().Descriptors;
         ShouldBeInPage(ActivityReference.Generate(activities), "reference/activities.md");
     }
+
+    [Fact]
+    public void The_outline_of_the_workflows_is_current() => ShouldBeInPage(WorkflowOutline.Generate(), "../workflows/README.md");
 
     [Fact]
     public void The_page_of_settings_lists_exactly_those_that_exist()
@@ -69,7 +72,9 @@ public sealed partial class ReferenceTests
             .Where(line => line.StartsWith("| `", StringComparison.Ordinal))
             .Select(line => line.Split('|')[1].Trim());
 
-    private static void ShouldBeInPage(Markdown generated, string page)
+    private static void ShouldBeInPage(Markdown generated, string page) => ShouldBeInPage(generated.ToString(), page);
+
+    private static void ShouldBeInPage(string generated, string page)
     {
         var path = Repository.PathOf("docs", page);
         var text = File.ReadAllText(path);
@@ -79,7 +84,7 @@ public sealed partial class ReferenceTests
         if (Environment.GetEnvironmentVariable("UPDATE_GOLDEN") == "1")
             File.WriteAllText(path, text[..from] + generated + text[to..]);
         else
-            text[from..to].ShouldBe(generated.ToString(), $"docs/{page} is out of date. Run this test with UPDATE_GOLDEN=1.");
+            text[from..to].ShouldBe(generated, $"docs/{page} is out of date. Run this test with UPDATE_GOLDEN=1.");
     }
 
     [GeneratedRegex(@"\b(MASTERPLAN|EXOSCALE|EXO|XDG|OTEL)(_[A-Z]+)+\b")]

@@ -1,7 +1,6 @@
 using CsCheck;
-using Masterplan.Activities.Tests;
-using Masterplan.Runtime.Tests;
 using Masterplan.Tests.Queue;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Host.Tests.Queue;
 

@@ -1,9 +1,9 @@
 using System.Diagnostics;
-using Masterplan.Activities.Tests;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Host.Tests.Queue;
 
-/// <summary>A folder of results, on which a test calls the scripts of tests/Queue.</summary>
+/// <summary>A folder of results, on which a test calls the scripts of tests/Support/Queue.</summary>
 internal sealed class QueueFolder : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

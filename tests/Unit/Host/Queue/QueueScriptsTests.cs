@@ -1,5 +1,5 @@
 using CsCheck;
-using Masterplan.Runtime.Tests;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Host.Tests.Queue;
 
@@ -32,12 +32,12 @@ public sealed class QueueScriptsTests : IDisposable
         _folder.Write("S.queue/cases", "1|a|a; 1|b|b");
         _folder.Write("S.queue/1-1.journal", journal);
 
-        (await _folder.CallAsync("tests/Queue/count", "S.queue")).ShouldBe((0, counts, errors));
+        (await _folder.CallAsync("tests/Support/Queue/count", "S.queue")).ShouldBe((0, counts, errors));
     }
 
     [Fact]
     public async Task A_suite_that_has_listed_no_tests_counts_as_a_failure() =>
-        (await _folder.CallAsync("tests/Queue/count", "S.queue")).Output.ShouldBe("0 1 0");
+        (await _folder.CallAsync("tests/Support/Queue/count", "S.queue")).Output.ShouldBe("0 1 0");
 
     [Fact]
     public Task Parts_have_each_case_once_and_differ_by_no_more_than_the_largest_unit() =>
@@ -50,7 +50,7 @@ public sealed class QueueScriptsTests : IDisposable
             for (var part = 1; part <= count; part++)
             {
                 Array.ForEach(queues, queue => _folder.Write($"{queue}/cases", string.Join("; ", lines)));
-                (await _folder.CallAsync("tests/Queue/keep-part", [$"{part}", $"{count}", .. queues])).Code.ShouldBe(0);
+                (await _folder.CallAsync("tests/Support/Queue/keep-part", [$"{part}", $"{count}", .. queues])).Code.ShouldBe(0);
                 parts.Add([.. queues.SelectMany(queue => File.ReadLines(_folder.PathOf($"{queue}/cases")).Select(line => $"{line}\t{queue}"))]);
             }
 
@@ -71,7 +71,7 @@ public sealed class QueueScriptsTests : IDisposable
         _folder.Write("Real.queue/cases", "1|Mission|b");
         _folder.Write("Real.queue/1-1.journal", BPasses);
 
-        (await _folder.CallAsync("tests/Queue/record-costs", ".")).Code.ShouldBe(0);
+        (await _folder.CallAsync("tests/Support/Queue/record-costs", ".")).Code.ShouldBe(0);
 
         _folder.Read("costs.tsv").ShouldBe(QueueFolder.Table("18|Real|Mission; 4|S|Good; 8|S|Half; 9|S|Other"));
     }

@@ -63,8 +63,8 @@ public sealed class WorkerTests : IDisposable
     {
         (_folder.Variables["TEST_UNIT"], _folder.Variables[PlantedCases.Variable]) = (unit, rows);
         var runner = Path.Combine(AppContext.BaseDirectory, "Masterplan.Host.Tests");
-        await _folder.CallAsync("tests/Queue/run", "S.queue", $"{workers}", runner, "-preEnumerateTheories", "-method", Row);
-        var (_, counts, errors) = await _folder.CallAsync("tests/Queue/count", "S.queue");
+        await _folder.CallAsync("tests/Support/Queue/run", "S.queue", $"{workers}", runner, "-preEnumerateTheories", "-method", Row);
+        var (_, counts, errors) = await _folder.CallAsync("tests/Support/Queue/count", "S.queue");
         return (counts, errors);
     }
 }

@@ -2,9 +2,9 @@ using System.CommandLine;
 using System.Reflection;
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Steps;
-using Masterplan.Activities.Tests;
 using Masterplan.Host.Commands;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Host.Tests.Surface;
 

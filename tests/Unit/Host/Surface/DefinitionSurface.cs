@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Specs;
-using Masterplan.Activities.Tests;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Host.Tests.Surface;

@@ -2,19 +2,19 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Masterplan.Activities.Drills;
 using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Host.Access;
-using Masterplan.Host.Api;
-using Masterplan.Host.Clusters.Approvals;
-using Masterplan.Host.Clusters.Notifications;
-using Masterplan.Host.Clusters.Plans;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Clusters.Schedules;
-using Masterplan.Host.Clusters.Status;
-using Masterplan.Host.Clusters.Webhooks;
 using Masterplan.Host.Commands;
-using Masterplan.Host.Elsa.Definitions.Files;
-using Masterplan.Host.Elsa.Definitions.Shipped;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Approvals;
+using Masterplan.Operations.Monitoring.Notifications;
+using Masterplan.Operations.Monitoring.Status;
+using Masterplan.Operations.Plans;
+using Masterplan.Operations.Runs;
+using Masterplan.Operations.Runs.Webhooks;
+using Masterplan.Operations.Schedules;
 using Masterplan.Rehearsal.Processes;
+using Masterplan.Server.Api;
+using Masterplan.Server.Elsa.Definitions.Files;
+using Masterplan.Server.Elsa.Definitions.Shipped;
 
 namespace Masterplan.Host.Tests.Surface;
 
@@ -27,10 +27,10 @@ internal static class JsonSurface
         ("audit", typeof(AuditEntry)),
         ("audit --verify", typeof(AuditCheck)),
         ("audit saved", Anonymous("log")),
-        ("backup --fetch", typeof(Masterplan.Host.Clusters.Backups.FetchedBackup)),
+        ("backup --fetch", typeof(Masterplan.Operations.Clusters.Backups.FetchedBackup)),
         ("backup --list", typeof(EtcdBackup)),
         ("backup --out", typeof(WrittenBackup)),
-        ("forget", typeof(Masterplan.Host.Clusters.Leaving.ForgetPlan)),
+        ("forget", typeof(Masterplan.Operations.Clusters.Leaving.ForgetPlan)),
         ("certificates", typeof(CertificateLine)),
         ("export", Anonymous("file", "bytes")),
         ("import", Anonymous("file", "madeAt")),

@@ -1,14 +1,14 @@
 using Masterplan.Activities.Specs;
-using Masterplan.Activities.Tests;
 using Masterplan.Exoscale;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Host.Tests.Surface;
 
 /// <summary>Users may rely on each line of public-surface.txt. UPDATE_GOLDEN=1 adds lines, and never removes one.</summary>
 public sealed class PublicSurfaceTests
 {
-    private const string Update = "UPDATE_GOLDEN=1 dotnet run --project tests/Host.Tests -- -class '*PublicSurfaceTests'";
+    private const string Update = "UPDATE_GOLDEN=1 dotnet run --project tests/Unit/Host -- -class '*PublicSurfaceTests'";
 
     [Fact]
     public async Task Everything_that_was_offered_is_still_offered()
@@ -23,7 +23,7 @@ public sealed class PublicSurfaceTests
             .. PackageSurface.Lines(typeof(ExoscaleApi).Assembly),
             .. PackageSurface.Lines(typeof(ClusterSpec).Assembly),
         ];
-        var path = Repository.PathOf("tests", "Host.Tests", "Surface", "public-surface.txt");
+        var path = Repository.PathOf("tests", "Unit", "Host", "Surface", "public-surface.txt");
         offered = [.. offered.Union(PackageSurface.Inherited(offered).Intersect(File.ReadLines(path)))];
         Compare(path, offered, isUpdating: Environment.GetEnvironmentVariable("UPDATE_GOLDEN") == "1");
     }

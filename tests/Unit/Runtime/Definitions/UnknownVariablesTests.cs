@@ -45,7 +45,7 @@ public sealed class UnknownVariablesTests
     [Theory]
     [InlineData("workflows")]
     [InlineData("runbooks")]
-    [InlineData("tests/ReleasedWorkflows")]
+    [InlineData("tests/Released/Workflows")]
     public void Our_own_workflows_have_none(string folder)
     {
         var root = new DirectoryInfo(AppContext.BaseDirectory);

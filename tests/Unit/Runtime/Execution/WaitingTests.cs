@@ -1,8 +1,8 @@
-using Masterplan.Activities.Tests;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Execution;
 using Masterplan.Runtime.Runs;
+using Masterplan.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using static Masterplan.Runtime.Tests.Flow;
 

@@ -1,6 +1,7 @@
 using CsCheck;
 using Jint;
 using Masterplan.Runtime.Definitions.Expressions;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Runtime.Tests.Expressions;
 

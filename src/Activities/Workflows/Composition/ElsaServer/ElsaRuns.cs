@@ -4,10 +4,10 @@ using Elsa.Mediator.Contracts;
 using Elsa.Workflows.Management;
 using Elsa.Workflows.Management.Filters;
 using Elsa.Workflows.Runtime.Notifications;
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Activities.Composition.ElsaServer;

@@ -27,6 +27,7 @@ public static class MasterplanModule
             .AddNotificationHandler<CancelledRuns>()
             .AddSingleton<ZonedCronParser>()
             .PostConfigure<ManagementOptions>(options => options.ActivityTypes.ExceptWith(Replacements.Select(type => type.BaseType!)));
+        ElsaSettings.Apply(elsa.Services);
         return elsa
             .UseScheduling(scheduling => scheduling.CronParser = services => services.GetRequiredService<ZonedCronParser>())
             .UseJavaScript()

@@ -27,6 +27,9 @@ internal static class PostgresConnection
         // A query to a silent server fails after 30 s and two attempts to connect for its cancellation. That must be less than a minute.
         if (!settings.ShouldSerialize("Timeout"))
             settings.Timeout = 10;
+        // Npgsql would try Kerberos first, and log an error where its library is missing, as in Microsoft's images.
+        if (!settings.ShouldSerialize("GSS Encryption Mode") && Environment.GetEnvironmentVariable("PGGSSENCMODE") is null)
+            settings.GssEncryptionMode = GssEncryptionMode.Disable;
         if (settings.KeepAlive == 0)
             settings.KeepAlive = 15;
         // A wait for a lock has no time limit, so only the kernel notices that its server has vanished.

@@ -18,6 +18,10 @@ public static partial class PostgresSetting
     private const string Example =
         "Example: 'Host=db;Database=masterplan;Username=masterplan' or 'postgres://masterplan@db:5432/masterplan'.";
 
+    /// <summary>Of Debian and Alpine, Red Hat, and SUSE.</summary>
+    private static readonly string[] SystemBundles =
+        ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem"];
+
     /// <summary>
     /// Returns Npgsql's connection string, in which the password replaces the setting's own. Throws one <see cref="StoreException"/>
     /// for all faults.
@@ -31,6 +35,7 @@ public static partial class PostgresSetting
         if (password is not null)
             Set(settings, "Password", password, $"{Name}_PASSWORD", faults);
         ChoosePrimary(settings, faults);
+        ChooseSystemRoots(settings, environment, faults);
         CheckTls(settings, faults);
         if (faults.Count == 0)
             return settings.ToString();
@@ -149,15 +154,32 @@ public static partial class PostgresSetting
             settings.TargetSessionAttributes = "primary";
     }
 
+    /// <summary>
+    /// Without a file in its setting, Npgsql takes that of PGSSLROOTCERT or of the home folder before the system's authorities.
+    /// The setting then names the system's own file.
+    /// </summary>
+    private static void ChooseSystemRoots(NpgsqlConnectionStringBuilder settings, Func<string, string?> environment, List<string> faults)
+    {
+        var inherited = environment("PGSSLROOTCERT");
+        var isInherited = settings is { RootCertificate: null, SslMode: SslMode.VerifyFull } && inherited == SystemRoots;
+        if (settings.RootCertificate != SystemRoots && !isInherited)
+            return;
+
+        if (settings.ShouldSerialize("SSL Mode") && settings.SslMode != SslMode.VerifyFull)
+            faults.Add("'sslrootcert=system' needs 'sslmode=verify-full', because anybody can get a public certificate.");
+        (settings.SslMode, settings.RootCertificate) = (SslMode.VerifyFull, null);
+
+        var hasOwnFile = environment("HOME") is { } home && File.Exists(Path.Combine(home, ".postgresql", "root.crt"));
+        if (inherited is null && !hasOwnFile)
+            return;
+
+        settings.RootCertificate = SystemBundles.Prepend(environment("SSL_CERT_FILE")).FirstOrDefault(File.Exists);
+        if (settings.RootCertificate is null)
+            faults.Add("'sslrootcert=system' needs the file of the system's authorities. Name it in SSL_CERT_FILE.");
+    }
+
     private static void CheckTls(NpgsqlConnectionStringBuilder settings, List<string> faults)
     {
-        if (settings.RootCertificate == SystemRoots)
-        {
-            if (settings.ShouldSerialize("SSL Mode") && settings.SslMode != SslMode.VerifyFull)
-                faults.Add("'sslrootcert=system' needs 'sslmode=verify-full', because anybody can get a public certificate.");
-            (settings.SslMode, settings.RootCertificate) = (SslMode.VerifyFull, null);
-        }
-
         if (settings.SslNegotiation == SslNegotiation.Direct && settings.SslMode < SslMode.Require)
             faults.Add("'sslnegotiation=direct' needs 'sslmode=require' or a stricter mode.");
         if (settings is { ChannelBinding: ChannelBinding.Require, SslMode: SslMode.Disable })

@@ -1,10 +1,10 @@
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Runbooks;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Clusters.Runbooks;
+using Masterplan.Operations.Setup;
 using YamlDotNet.Core;
 
-namespace Masterplan.Host.Elsa.Definitions.Files;
+namespace Masterplan.Server.Elsa.Definitions.Files;
 
 /// <summary>The YAML with the canned results of one workflow.</summary>
 internal sealed record ResultsFile(string Name, string Text)

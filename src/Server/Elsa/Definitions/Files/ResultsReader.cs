@@ -1,8 +1,9 @@
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Runbooks;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Runbooks;
+using Masterplan.Operations.Workflows;
 
-namespace Masterplan.Host.Elsa.Definitions.Files;
+namespace Masterplan.Server.Elsa.Definitions.Files;
 
 /// <summary>Checks a file of canned results against its workflow.</summary>
 internal sealed class ResultsReader(JsonObject workflow, ClusterPlan? cluster)

@@ -1,7 +1,7 @@
 using Masterplan.Runtime.Json;
 using Masterplan.Runtime.Store;
 
-namespace Masterplan.Host.Elsa.Definitions.Files;
+namespace Masterplan.Server.Elsa.Definitions.Files;
 
 internal enum SyncMark
 {

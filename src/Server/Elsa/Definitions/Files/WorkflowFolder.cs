@@ -1,8 +1,9 @@
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Definitions;
 
-namespace Masterplan.Host.Elsa.Definitions.Files;
+namespace Masterplan.Server.Elsa.Definitions.Files;
 
 /// <summary>A user's folder of definitions, with its subfolders. Hidden files do not count.</summary>
 internal static class WorkflowFolder

@@ -1,11 +1,11 @@
 using System.ComponentModel;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Runbooks;
-using Masterplan.Host.Elsa.Definitions.Shipped;
+using Masterplan.Operations.Clusters.Runbooks;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Store;
 
-namespace Masterplan.Host.Elsa.Definitions.Files;
+namespace Masterplan.Server.Elsa.Definitions.Files;
 
 /// <summary>Exports published workflows as files, and publishes files.</summary>
 internal sealed class WorkflowSync(

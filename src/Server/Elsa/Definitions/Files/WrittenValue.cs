@@ -1,6 +1,6 @@
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Host.Elsa.Definitions.Files;
+namespace Masterplan.Server.Elsa.Definitions.Files;
 
 /// <summary>A place in a user's file. Reading a value of the wrong kind adds a fault with the path, and gives no value.</summary>
 internal sealed class WrittenValue(JsonNode? node, string path, List<ConfigurationFault> faults)

@@ -1,6 +1,6 @@
 using Masterplan.Runtime.Definitions;
 
-namespace Masterplan.Host.Elsa.Definitions.Shipped;
+namespace Masterplan.Server.Elsa.Definitions.Shipped;
 
 /// <summary>Merges a step, a declaration or the workflow's own settings, field by field.</summary>
 internal sealed class FieldMerge(

@@ -1,9 +1,9 @@
 using System.Text.RegularExpressions;
-using Masterplan.Host.Elsa.Definitions.Files;
 using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Server.Elsa.Definitions.Files;
 
-namespace Masterplan.Host.Elsa.Definitions.Shipped;
+namespace Masterplan.Server.Elsa.Definitions.Shipped;
 
 /// <summary>
 /// A definition whose steps are listed by id. A container has only a placeholder for each child,

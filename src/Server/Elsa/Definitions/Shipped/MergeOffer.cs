@@ -1,6 +1,7 @@
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Definitions;
 
-namespace Masterplan.Host.Elsa.Definitions.Shipped;
+namespace Masterplan.Server.Elsa.Definitions.Shipped;
 
 /// <summary>The published version and the draft, each with the release's changes. A draft stays a draft.</summary>
 internal sealed record MergeOffer(

@@ -1,4 +1,4 @@
-namespace Masterplan.Host.Elsa.Definitions.Shipped;
+namespace Masterplan.Server.Elsa.Definitions.Shipped;
 
 /// <summary>Moves a user's step down if the release has put another step in its place in the designer.</summary>
 internal static class MergedLayout

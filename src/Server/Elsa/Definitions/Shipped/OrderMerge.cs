@@ -1,4 +1,4 @@
-namespace Masterplan.Host.Elsa.Definitions.Shipped;
+namespace Masterplan.Server.Elsa.Definitions.Shipped;
 
 /// <summary>Merges which steps a container has, and which step follows which.</summary>
 internal sealed class OrderMerge(OutlineNames names, List<MergeConflict> conflicts)

@@ -1,6 +1,7 @@
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Definitions;
 
-namespace Masterplan.Host.Elsa.Definitions.Shipped;
+namespace Masterplan.Server.Elsa.Definitions.Shipped;
 
 /// <summary>
 /// One name for each id in all versions that are compared, so that renaming a step changes none of its neighbours.

@@ -1,4 +1,6 @@
-namespace Masterplan.Host.Elsa.Definitions.Shipped;
+using Masterplan.Operations.Workflows;
+
+namespace Masterplan.Server.Elsa.Definitions.Shipped;
 
 /// <summary>What a database remembers of one shipped workflow.</summary>
 /// <param name="Release">The newest release that has brought the workflow.</param>

@@ -1,6 +1,7 @@
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Store;
 
-namespace Masterplan.Host.Elsa.Definitions.Shipped;
+namespace Masterplan.Server.Elsa.Definitions.Shipped;
 
 /// <summary>
 /// Keeps a document for each shipped workflow. In plain SQL and without a serializer, because `masterplan status` reads them all, and

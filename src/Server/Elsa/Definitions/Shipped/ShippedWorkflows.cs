@@ -1,9 +1,10 @@
 using Masterplan.Activities.Steps;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Store;
 
-namespace Masterplan.Host.Elsa.Definitions.Shipped;
+namespace Masterplan.Server.Elsa.Definitions.Shipped;
 
 /// <summary>
 /// Publishes a release's workflows, but never over a user's edit. There, the release's version is stored beside the edit and offered.

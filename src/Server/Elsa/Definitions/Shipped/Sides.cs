@@ -1,4 +1,4 @@
-namespace Masterplan.Host.Elsa.Definitions.Shipped;
+namespace Masterplan.Server.Elsa.Definitions.Shipped;
 
 /// <summary>One thing in the three versions of a merge. The other two derive from the basis.</summary>
 internal sealed record Sides<T>(T Basis, T Yours, T Shipped)

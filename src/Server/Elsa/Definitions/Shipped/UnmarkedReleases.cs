@@ -1,4 +1,6 @@
-namespace Masterplan.Host.Elsa.Definitions.Shipped;
+using Masterplan.Operations.Workflows;
+
+namespace Masterplan.Server.Elsa.Definitions.Shipped;
 
 /// <summary>The releases before 0.2.0 did not record which versions they had shipped, so those are recognised by their content.</summary>
 internal static class UnmarkedReleases

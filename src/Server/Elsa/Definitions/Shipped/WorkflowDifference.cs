@@ -1,7 +1,8 @@
 using System.ComponentModel;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Definitions;
 
-namespace Masterplan.Host.Elsa.Definitions.Shipped;
+namespace Masterplan.Server.Elsa.Definitions.Shipped;
 
 /// <summary>A workflow that comes with the program, and what users have made of it.</summary>
 internal sealed record WorkflowLine(

@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using Masterplan.Runtime.Definitions;
 
-namespace Masterplan.Host.Elsa.Definitions.Shipped;
+namespace Masterplan.Server.Elsa.Definitions.Shipped;
 
 internal sealed record MergeConflict(
     [property: Description("A step, an input, an output, a variable, or the workflow itself.")] string Title,

@@ -1,7 +1,7 @@
 using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Definitions;
 
-namespace Masterplan.Host.Elsa.Definitions.Shipped;
+namespace Masterplan.Server.Elsa.Definitions.Shipped;
 
 /// <summary>A step, an input, a variable or the workflow itself, with its settings as text.</summary>
 internal sealed record OutlinePart(string Title, OrderedDictionary<string, string> Settings);

@@ -1,6 +1,6 @@
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Host.Elsa.Definitions.Warnings;
+namespace Masterplan.Server.Elsa.Definitions.Warnings;
 
 /// <summary>The ports that say that a step has not done its work. A person's no is not among them.</summary>
 internal static class BadPorts

@@ -1,7 +1,8 @@
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Definitions;
 
-namespace Masterplan.Host.Elsa.Definitions.Warnings;
+namespace Masterplan.Server.Elsa.Definitions.Warnings;
 
 /// <summary>Finds the steps to which lines lead, but which cannot run or cannot get their values.</summary>
 internal static class DeadStepWarnings

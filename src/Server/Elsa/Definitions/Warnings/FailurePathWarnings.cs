@@ -1,7 +1,7 @@
-using Masterplan.Host.Clusters.Runbooks;
+using Masterplan.Operations.Clusters.Runbooks;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Host.Elsa.Definitions.Warnings;
+namespace Masterplan.Server.Elsa.Definitions.Warnings;
 
 /// <summary>Finds the paths for a failure on which the run can end as succeeded.</summary>
 internal static class FailurePathWarnings

@@ -1,7 +1,8 @@
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Json;
 
-namespace Masterplan.Host.Elsa.Definitions.Warnings;
+namespace Masterplan.Server.Elsa.Definitions.Warnings;
 
 /// <summary>Finds the loops that retry, poll or spin without a pause.</summary>
 internal static class LoopWarnings

@@ -1,7 +1,8 @@
 using Masterplan.Activities.Drills;
 using Masterplan.Activities.Nodes.Files;
+using Masterplan.Tests.Support;
 
-namespace Masterplan.Activities.Tests.Drills;
+namespace Masterplan.Activities.Tests.Backups.Drills;
 
 public sealed class CopyFlagsTests
 {
@@ -31,7 +32,7 @@ public sealed class CopyFlagsTests
 
     private static StaticPod Real(params string[] more)
     {
-        var path = Repository.PathOf("tests", "Activities.Tests", "Golden", "nodes", "master", "etc", "kubernetes", "manifests", "kube-apiserver.yaml");
+        var path = Repository.PathOf("tests", "Unit", "Activities", "Golden", "nodes", "master", "etc", "kubernetes", "manifests", "kube-apiserver.yaml");
         const string Program = "    - kube-apiserver\n";
         var manifest = File.ReadAllText(path).Replace(Program, Program + string.Concat(more.Select(flag => $"    - {flag}\n")), StringComparison.Ordinal);
         return new("kube-apiserver", "", TextFile.Secret("/manifest", manifest), [], "");

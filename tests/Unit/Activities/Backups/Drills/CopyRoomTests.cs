@@ -1,6 +1,6 @@
 using Masterplan.Activities.Drills;
 
-namespace Masterplan.Activities.Tests.Drills;
+namespace Masterplan.Activities.Tests.Backups.Drills;
 
 public sealed class CopyRoomTests
 {

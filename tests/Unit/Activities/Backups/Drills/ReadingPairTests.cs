@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Drills;
 
-namespace Masterplan.Activities.Tests.Drills;
+namespace Masterplan.Activities.Tests.Backups.Drills;
 
 public sealed class ReadingPairTests
 {

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Drills;
 
-namespace Masterplan.Activities.Tests.Drills;
+namespace Masterplan.Activities.Tests.Backups.Drills;
 
 /// <summary>The keys have the layout of a real API server.</summary>
 public sealed class StoredKeysTests

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Undeletion;
 
-namespace Masterplan.Activities.Tests.Undeletion;
+namespace Masterplan.Activities.Tests.Backups.Undeletion;
 
 public sealed class UndeleteRequestTests
 {

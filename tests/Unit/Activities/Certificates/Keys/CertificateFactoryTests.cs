@@ -1,6 +1,6 @@
 using Masterplan.Activities.Pki;
 
-namespace Masterplan.Activities.Tests.Keys;
+namespace Masterplan.Activities.Tests.Certificates.Keys;
 
 public sealed class CertificateFactoryTests : IDisposable
 {

@@ -1,7 +1,7 @@
 using System.Text;
 using Masterplan.Activities.Pki;
 
-namespace Masterplan.Activities.Tests.Keys;
+namespace Masterplan.Activities.Tests.Certificates.Keys;
 
 public sealed class CertificateProfilesTests
 {

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Pki;
 
-namespace Masterplan.Activities.Tests.Keys;
+namespace Masterplan.Activities.Tests.Certificates.Keys;
 
 /// <summary>The openssl program, on certificates in a folder of their own.</summary>
 internal sealed class OpenSsl : IDisposable

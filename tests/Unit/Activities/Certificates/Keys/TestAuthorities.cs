@@ -2,7 +2,7 @@ using Masterplan.Activities.Pki;
 using Masterplan.Activities.Specs;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Masterplan.Activities.Tests.Keys;
+namespace Masterplan.Activities.Tests.Certificates.Keys;
 
 /// <summary>The four authorities of a cluster, made at a fixed time.</summary>
 internal sealed class TestAuthorities

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Rotation;
 
-namespace Masterplan.Activities.Tests.Rotation;
+namespace Masterplan.Activities.Tests.Certificates.Rotation;
 
 public sealed class AuditedUseTests
 {

@@ -4,7 +4,7 @@ using Masterplan.Exoscale.PrivateNetworks;
 using Masterplan.Exoscale.Quotas;
 using Masterplan.Exoscale.Zones;
 
-namespace Masterplan.Activities.Tests.Provisioning;
+namespace Masterplan.Activities.Tests.Cloud.Provisioning;
 
 public sealed class CloudPreflightTests
 {

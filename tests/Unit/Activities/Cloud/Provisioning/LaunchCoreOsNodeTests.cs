@@ -8,7 +8,7 @@ using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Runs;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Activities.Tests.Provisioning;
+namespace Masterplan.Activities.Tests.Cloud.Provisioning;
 
 public sealed class LaunchCoreOsNodeTests
 {
@@ -164,6 +164,24 @@ public sealed class LaunchCoreOsNodeTests
         host.Cloud.Machines.All.Single().State.ShouldBe(InstanceState.Running);
     }
 
+    [Theory]
+    [InlineData("demo-master-3", false, true)]
+    [InlineData("demo-master-3", true, false)]
+    [InlineData("demo-worker-1", false, true)]
+    public async Task An_instance_in_state_error_is_deleted_unchecked_only_if_it_never_answered(string node, bool hasServed, bool isDeleted)
+    {
+        await using var host = await StartAsync(isBuilt: false);
+        await host.Registry.AcceptAsync("demo", "masters: {count: 3}", Token);
+        var broken = host.Cloud.Machines.Add(node, "demo", state: InstanceState.Error);
+        await host.Ledger.RecordAsync("demo", ResourceKinds.Instance, node, "run", $"{broken.Id}", cancellationToken: Token);
+        if (hasServed)
+            await host.Registry.RememberAsync("demo", node, row => (row.HostKey, row.ConfiguredAt) = ("known", host.Clock.GetUtcNow()), Token);
+
+        await host.UntilSuspendedAsync(await host.RunAsync("Masterplan.LaunchCoreOsNode", ("cluster", "demo"), ("node", node)), Token);
+
+        host.Cloud.Machines.Calls.Contains($"delete {node}").ShouldBe(isDeleted);
+    }
+
     [Fact]
     public async Task A_stopped_instance_is_started()
     {
@@ -201,13 +219,17 @@ public sealed class LaunchCoreOsNodeTests
         poll.DueAt.ShouldBe(host.Clock.GetUtcNow() + wait);
     }
 
-    private static async Task<TestHost> StartAsync()
+    private static async Task<TestHost> StartAsync(bool isBuilt = true)
     {
         var host = await TestHost.StartAsync();
         await host.Registry.AcceptAsync("demo", "", Token);
         var plan = await host.Registry.PlanAsync("demo", Token);
-        foreach (var (kind, name) in new[] { (ResourceKinds.Template, plan.TemplateName), (ResourceKinds.SecurityGroup, "demo-worker"), (ResourceKinds.AntiAffinityGroup, "demo-worker-1") })
+        foreach (var (kind, name) in new[] { (ResourceKinds.Template, plan.TemplateName), (ResourceKinds.SecurityGroup, "demo-worker"), (ResourceKinds.AntiAffinityGroup, "demo-worker-1"), (ResourceKinds.SshKey, plan.SshKeyName) })
             await host.Ledger.RecordAsync("demo", kind, name, "run", Guid.NewGuid().ToString(), cancellationToken: Token);
+
+        // In a built cluster, the step has nothing to provide.
+        foreach (var built in isBuilt ? new[] { plan.Masters[0], plan.Workers[^1] } : [])
+            await host.Registry.RememberAsync("demo", built.Name, row => row.ConfiguredAt = host.Clock.GetUtcNow(), Token);
         return host;
     }
 

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Selftest;
 
-namespace Masterplan.Activities.Tests.Selftest;
+namespace Masterplan.Activities.Tests.Cloud.Selftest;
 
 public sealed class StageResultTests
 {

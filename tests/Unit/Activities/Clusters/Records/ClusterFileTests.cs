@@ -1,8 +1,9 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
+using Masterplan.Tests.Support;
 using Microsoft.EntityFrameworkCore;
 
-namespace Masterplan.Activities.Tests.Records;
+namespace Masterplan.Activities.Tests.Clusters.Records;
 
 public sealed class ClusterFileTests : IDisposable
 {
@@ -27,7 +28,7 @@ public sealed class ClusterFileTests : IDisposable
     public void File_without_a_version_is_copied_and_migrated()
     {
         using var database = Open();
-        database.Database.ExecuteSqlRaw(File.ReadAllText(Repository.PathOf("src/Activities/Records/Migrations/Sqlite/0001-clusters.sql")));
+        database.Database.ExecuteSqlRaw(File.ReadAllText(Repository.PathOf("src/Activities/Clusters/Records/Migrations/Sqlite/0001-clusters.sql")));
         database.Database.ExecuteSqlRaw("INSERT INTO Clusters VALUES ('demo', 'zone: de-fra-1', 'v1.36.5', 1309365338263941120)");
 
         ClusterFile.Migrate(Database);

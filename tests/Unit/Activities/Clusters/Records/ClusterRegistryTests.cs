@@ -3,7 +3,7 @@ using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Activities.Tests.Records;
+namespace Masterplan.Activities.Tests.Clusters.Records;
 
 public sealed class ClusterRegistryTests
 {

@@ -3,7 +3,7 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Masterplan.Activities.Tests.Records;
+namespace Masterplan.Activities.Tests.Clusters.Records;
 
 public sealed class ClusterSecretsTests
 {

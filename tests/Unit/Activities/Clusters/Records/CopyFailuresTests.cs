@@ -1,7 +1,7 @@
 using Masterplan.Activities.Records;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Activities.Tests.Records;
+namespace Masterplan.Activities.Tests.Clusters.Records;
 
 public sealed class CopyFailuresTests
 {

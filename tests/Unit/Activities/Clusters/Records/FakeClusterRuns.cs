@@ -1,6 +1,6 @@
 using Masterplan.Activities.Records;
 
-namespace Masterplan.Activities.Tests.Records;
+namespace Masterplan.Activities.Tests.Clusters.Records;
 
 /// <summary>Has a run under way for the clusters that a test names.</summary>
 internal sealed class FakeClusterRuns : IClusterRuns

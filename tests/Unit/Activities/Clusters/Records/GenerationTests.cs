@@ -1,6 +1,6 @@
 using Masterplan.Activities.Records;
 
-namespace Masterplan.Activities.Tests.Records;
+namespace Masterplan.Activities.Tests.Clusters.Records;
 
 public sealed class GenerationTests
 {

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Masterplan.Activities.Records;
 
-namespace Masterplan.Activities.Tests.Records;
+namespace Masterplan.Activities.Tests.Clusters.Records;
 
 /// <summary>Secrets in memory, which counts its writes.</summary>
 internal sealed class MemorySecrets : ISecretStore

@@ -2,7 +2,7 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Activities.Tests.Records;
+namespace Masterplan.Activities.Tests.Clusters.Records;
 
 public sealed class SpecRevisionTests
 {

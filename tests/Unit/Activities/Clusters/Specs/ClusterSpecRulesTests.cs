@@ -1,7 +1,7 @@
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Activities.Tests.Specs;
+namespace Masterplan.Activities.Tests.Clusters.Specs;
 
 public sealed class ClusterSpecRulesTests
 {
@@ -80,7 +80,7 @@ public sealed class ClusterSpecRulesTests
     [InlineData("network: {plugin: cilium}\naddOns: {networkPolicies: false}", "addOns.networkPolicies: Cilium always enforces network policies; leave this member out. (line 2)")]
     [InlineData("network: {vxlanPort: 70000}", "network.vxlanPort: 70000 is not a port.")]
     [InlineData("operatingSystem: {bootMode: bios}", "operatingSystem.bootMode: 'bios' is not a boot mode; use uefi or legacy.")]
-    [InlineData("settingsVersion: 9", "settingsVersion: 9 is not known; use 1 to 8.")]
+    [InlineData("settingsVersion: 10", "settingsVersion: 10 is not known; use 1 to 9.")]
     [InlineData("access: {apiElasticIp: false, apiCidrs: []}", "access.apiCidrs: It admits none of access.operatorCidrs. Add Masterplan's own address.")]
     [InlineData("kubernetes: {serviceAccountIssuers: ['http://a']}", "kubernetes.serviceAccountIssuers[0]: 'http://a' is not an https address without user and query; one is https://id.example.org/prod.")]
     [InlineData("kubernetes: {serviceAccountIssuers: ['https://a?b']}", "kubernetes.serviceAccountIssuers[0]: 'https://a?b' is not an https address without user and query; one is https://id.example.org/prod.")]

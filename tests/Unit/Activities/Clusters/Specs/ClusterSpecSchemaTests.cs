@@ -2,13 +2,13 @@ using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Specs;
 using NJsonSchema;
 
-namespace Masterplan.Activities.Tests.Specs;
+namespace Masterplan.Activities.Tests.Clusters.Specs;
 
 public sealed class ClusterSpecSchemaTests
 {
     [Fact]
     public void The_committed_schema_is_what_the_records_say() =>
-        ClusterSpecSchema.Generate().ShouldBeRepositoryFile("src", "Activities", "Specs", "cluster-spec.schema.json");
+        ClusterSpecSchema.Generate().ShouldBeRepositoryFile("src", "Activities", "Clusters", "Specs", "cluster-spec.schema.json");
 
     [Fact]
     public void The_committed_default_spec_is_what_the_records_say() =>

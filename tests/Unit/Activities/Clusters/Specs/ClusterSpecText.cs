@@ -2,7 +2,7 @@ using System.Collections;
 using System.Text;
 using Masterplan.Activities.Specs;
 
-namespace Masterplan.Activities.Tests.Specs;
+namespace Masterplan.Activities.Tests.Clusters.Specs;
 
 internal static class ClusterSpecText
 {

@@ -1,7 +1,7 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 
-namespace Masterplan.Activities.Tests.Specs;
+namespace Masterplan.Activities.Tests.Clusters.Specs;
 
 public sealed class EarlierSpecTextTests
 {

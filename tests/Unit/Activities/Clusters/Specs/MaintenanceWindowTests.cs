@@ -1,7 +1,7 @@
 using System.Globalization;
 using Masterplan.Activities.Specs;
 
-namespace Masterplan.Activities.Tests.Specs;
+namespace Masterplan.Activities.Tests.Clusters.Specs;
 
 public sealed class MaintenanceWindowTests
 {

@@ -2,7 +2,7 @@ using System.Text;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Activities.Tests.Specs;
+namespace Masterplan.Activities.Tests.Clusters.Specs;
 
 public sealed class PodSecuritySpecTests
 {

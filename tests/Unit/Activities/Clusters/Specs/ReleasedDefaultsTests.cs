@@ -4,8 +4,9 @@ using Masterplan.Activities.AddOns;
 using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Specs;
+using Masterplan.Tests.Support;
 
-namespace Masterplan.Activities.Tests.Specs;
+namespace Masterplan.Activities.Tests.Clusters.Specs;
 
 public sealed class ReleasedDefaultsTests
 {
@@ -25,7 +26,7 @@ public sealed class ReleasedDefaultsTests
         var laterImages = AddOn.All.ExceptBy(ReleasedAddOns, addOn => addOn.Name).SelectMany(addOn => addOn.Images);
         var needed = Fields.Where(field => field is not { Owner: AddOnsSpec, Value: bool }).Select(field => field.KeyOfDefault);
         needed.Except(laterImages).Except(ReleasedDefaults.OfExistingClusters.EnumerateObject().Select(line => line.Name))
-            .ShouldBeEmpty("Append the value that leaves existing clusters as they are to src/Activities/Specs/existing-clusters.json.");
+            .ShouldBeEmpty("Append the value that leaves existing clusters as they are to src/Activities/Clusters/Specs/existing-clusters.json.");
     }
 
     [Fact]
@@ -43,7 +44,7 @@ public sealed class ReleasedDefaultsTests
     [Fact]
     public void Manifests_take_every_image_from_the_spec()
     {
-        var images = Directory.GetFiles(Repository.PathOf("src", "Activities", "AddOns"), "*.yaml").SelectMany(File.ReadLines)
+        var images = Directory.GetFiles(Repository.PathOf("src", "Activities", "Kubernetes", "AddOns"), "*.yaml").SelectMany(File.ReadLines)
             .Where(line => line.TrimStart(' ', '-').StartsWith("image:", StringComparison.Ordinal)).ToList();
         images.ShouldNotBeEmpty();
         images.ShouldAllBe(line => line.Contains("{{images.", StringComparison.Ordinal));

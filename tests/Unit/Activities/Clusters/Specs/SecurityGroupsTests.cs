@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Masterplan.Activities.Tests.Specs;
+namespace Masterplan.Activities.Tests.Clusters.Specs;
 
 public sealed class SecurityGroupsTests
 {

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Specs;
 
-namespace Masterplan.Activities.Tests.Specs;
+namespace Masterplan.Activities.Tests.Clusters.Specs;
 
 public sealed class ServiceNetworkTests
 {

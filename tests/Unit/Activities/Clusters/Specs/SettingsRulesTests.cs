@@ -1,7 +1,7 @@
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Activities.Tests.Specs;
+namespace Masterplan.Activities.Tests.Clusters.Specs;
 
 public sealed class SettingsRulesTests
 {
@@ -57,6 +57,33 @@ public sealed class SettingsRulesTests
         var fault = Should.Throw<ConfigurationException>(() => Read(yaml)).Faults.ShouldHaveSingleItem();
         fault.Path.ShouldBe(path);
         fault.Message.ShouldContain(message);
+    }
+
+    /// <summary>The rows are all flags of kube-apiserver for OpenID Connect, and the other flags whose advice names a field.</summary>
+    [Theory]
+    [InlineData("oidc-issuer-url", "Use access.oidc.issuer.")]
+    [InlineData("oidc-client-id", "Use access.oidc.clientId.")]
+    [InlineData("oidc-ca-file", "Use access.oidc.certificateAuthority.")]
+    [InlineData("oidc-username-claim", "Use access.oidc.usernameClaim.")]
+    [InlineData("oidc-groups-claim", "Use access.oidc.groupsClaim.")]
+    [InlineData("oidc-username-prefix", "always 'oidc:'")]
+    [InlineData("oidc-groups-prefix", "always 'oidc:'")]
+    [InlineData("oidc-signing-algs", "accept the RS, PS and ES algorithms")]
+    [InlineData("oidc-required-claim", "No field can require a claim")]
+    [InlineData("authentication-config", "the one provider in access.oidc")]
+    [InlineData("admission-control-config-file", "Only Pod Security can be configured")]
+    [InlineData("service-account-issuer", "Use kubernetes.serviceAccountIssuers.")]
+    [InlineData("service-cluster-ip-range", "Use kubernetes.serviceCidr.")]
+    [InlineData("secure-port", "kubernetes.apiPort")]
+    public void The_refusal_of_a_flag_advises_a_field_only_if_that_does_its_job(string flag, string advice)
+    {
+        var yaml = $"kubernetes: {{apiServer: {{flags: {{{flag}: a}}}}}}";
+
+        var message = Should.Throw<ConfigurationException>(() => Read(yaml)).Faults.ShouldHaveSingleItem().Message;
+
+        message.ShouldContain(advice);
+        if (advice.StartsWith("Use "))
+            SpecField.AllOf(Read("{}")).Select(field => $"Use {field.Key}.").ShouldContain(advice);
     }
 
     [Fact]

@@ -4,9 +4,9 @@ using CsCheck;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Runtime.Tests;
+using Masterplan.Tests.Support;
 
-namespace Masterplan.Activities.Tests.Specs;
+namespace Masterplan.Activities.Tests.Clusters.Specs;
 
 public sealed class SpecPropertiesTests
 {

@@ -3,7 +3,7 @@ using System.Text.Json;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Activities.Tests.Specs;
+namespace Masterplan.Activities.Tests.Clusters.Specs;
 
 public sealed class SpecSpellingsTests
 {

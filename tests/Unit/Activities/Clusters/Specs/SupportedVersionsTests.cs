@@ -1,7 +1,8 @@
 using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Specs;
+using Masterplan.Tests.Support;
 
-namespace Masterplan.Activities.Tests.Specs;
+namespace Masterplan.Activities.Tests.Clusters.Specs;
 
 public sealed class SupportedVersionsTests
 {

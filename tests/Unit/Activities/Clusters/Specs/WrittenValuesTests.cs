@@ -4,7 +4,7 @@ using CsCheck;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Activities.Tests.Specs;
+namespace Masterplan.Activities.Tests.Clusters.Specs;
 
 public sealed class WrittenValuesTests
 {
@@ -114,7 +114,8 @@ public sealed class WrittenValuesTests
     [InlineData("{masters: {diskGib: 20}, workers: {diskGib: 20}}", "masters.diskGib")]
     [InlineData("workerPools: [{name: a, diskGib: 10}]", "workerPools[0].diskGib")]
     [InlineData("kubernetes: {version: v1.37.1}")]
-    [InlineData("{kubernetes: {version: v1.37.1}, charts: [{name: a, repository: 'https://example.org', version: 1.0.0}]}", "helmVersion")]
+    [InlineData("{kubernetes: {version: v1.37.1}, charts: [{name: a, repository: 'https://example.org', version: 1.0.0}]}")]
+    [InlineData("{kubernetes: {version: v1.37.1}, helmVersion: v4.2.4, charts: [{name: a, repository: 'https://example.org', version: 1.0.0}]}", "helmVersion")]
     public void Small_disks_and_an_old_helm_are_accepted_with_a_warning(string yaml, params string[] paths) =>
         SpecWarnings.Of(ClusterSpecReader.Read(yaml, "demo")).Select(warning => warning.Split(':')[0]).ShouldBe(paths);
 

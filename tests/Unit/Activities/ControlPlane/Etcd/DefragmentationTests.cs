@@ -1,6 +1,7 @@
 using Masterplan.Activities.Etcd;
+using Masterplan.Tests.Support;
 
-namespace Masterplan.Activities.Tests.Etcd;
+namespace Masterplan.Activities.Tests.ControlPlane.Etcd;
 
 public sealed class DefragmentationTests
 {

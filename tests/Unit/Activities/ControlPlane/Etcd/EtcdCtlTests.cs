@@ -1,7 +1,7 @@
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Nodes.Files;
 
-namespace Masterplan.Activities.Tests.Etcd;
+namespace Masterplan.Activities.Tests.ControlPlane.Etcd;
 
 public sealed class EtcdCtlTests
 {

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Etcd;
 
-namespace Masterplan.Activities.Tests.Etcd;
+namespace Masterplan.Activities.Tests.ControlPlane.Etcd;
 
 public sealed class EtcdVerdictTests
 {

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Etcd;
 
-namespace Masterplan.Activities.Tests.Etcd;
+namespace Masterplan.Activities.Tests.ControlPlane.Etcd;
 
 /// <summary>Whether etcd keeps its quorum after a deletion. In a row, + is a member that answers. The last member leaves.</summary>
 public sealed class RestOfEtcdTests

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Masterplan.Activities.Nodes;
 
-namespace Masterplan.Activities.Tests.Etcd;
+namespace Masterplan.Activities.Tests.ControlPlane.Etcd;
 
 /// <summary>A node that answers commands from a script; what it does not know fails.</summary>
 internal sealed class ScriptedNode : INode, INodeConnector

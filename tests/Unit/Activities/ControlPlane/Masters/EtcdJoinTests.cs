@@ -1,6 +1,6 @@
 using Masterplan.Activities.Etcd;
 
-namespace Masterplan.Activities.Tests.Masters;
+namespace Masterplan.Activities.Tests.ControlPlane.Masters;
 
 /// <summary>Members are written as name@peer, with - before one that does not answer, + before one that was added and has not started, and ~ before one without a vote.</summary>
 public sealed class EtcdJoinTests

@@ -1,7 +1,7 @@
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Masters;
 
-namespace Masterplan.Activities.Tests.Masters;
+namespace Masterplan.Activities.Tests.ControlPlane.Masters;
 
 public sealed class EtcdShrinkTests
 {

@@ -1,7 +1,7 @@
 using Masterplan.Activities.Tests.Kubernetes;
 using Masterplan.Runtime.Authoring;
 
-namespace Masterplan.Activities.Tests.Masters;
+namespace Masterplan.Activities.Tests.ControlPlane.Masters;
 
 public sealed class LastApiServerTests
 {

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Notifications;
 
-namespace Masterplan.Activities.Tests.Notifications;
+namespace Masterplan.Activities.Tests.Health.Notifications;
 
 public sealed class NoticeBookTests
 {

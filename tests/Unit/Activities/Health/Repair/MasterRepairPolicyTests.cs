@@ -1,9 +1,8 @@
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Repair;
-using Masterplan.Activities.Tests.Health;
 using Masterplan.Exoscale.Instances;
 
-namespace Masterplan.Activities.Tests.Repair;
+namespace Masterplan.Activities.Tests.Health.Repair;
 
 public sealed class MasterRepairPolicyTests
 {

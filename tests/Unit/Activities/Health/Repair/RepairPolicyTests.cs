@@ -3,7 +3,7 @@ using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Repair;
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Activities.Tests.Repair;
+namespace Masterplan.Activities.Tests.Health.Repair;
 
 public sealed class RepairPolicyTests
 {

@@ -4,8 +4,9 @@ using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
+using Masterplan.Tests.Support;
 
-namespace Masterplan.Activities.Tests.AddOns;
+namespace Masterplan.Activities.Tests.Kubernetes.AddOns;
 
 public sealed class AddOnManifestsTests
 {
@@ -74,7 +75,7 @@ public sealed class AddOnManifestsTests
     [Fact]
     public void Every_manifest_has_the_record_of_its_name_and_every_record_a_manifest()
     {
-        var manifests = Directory.GetFiles(Repository.PathOf("src", "Activities", "AddOns"), "*.yaml");
+        var manifests = Directory.GetFiles(Repository.PathOf("src", "Activities", "Kubernetes", "AddOns"), "*.yaml");
         AddOnManifests.All.ShouldBe(manifests.Select(file => Path.GetFileNameWithoutExtension(file)), ignoreOrder: true);
         typeof(AddOn).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(AddOn)))
             .ShouldBe(AddOn.All.Select(addOn => addOn.GetType()), ignoreOrder: true);

@@ -2,7 +2,7 @@ using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Specs;
 
-namespace Masterplan.Activities.Tests.AddOns;
+namespace Masterplan.Activities.Tests.Kubernetes.AddOns;
 
 public sealed class ClusterArtifactsTests
 {

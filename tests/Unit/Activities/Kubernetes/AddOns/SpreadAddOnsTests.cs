@@ -1,9 +1,8 @@
 using k8s.Models;
 using Masterplan.Activities.Records;
-using Masterplan.Activities.Tests.Kubernetes;
 using Masterplan.Runtime.Authoring;
 
-namespace Masterplan.Activities.Tests.AddOns;
+namespace Masterplan.Activities.Tests.Kubernetes.AddOns;
 
 public sealed class SpreadAddOnsTests
 {

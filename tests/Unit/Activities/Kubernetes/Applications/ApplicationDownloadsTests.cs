@@ -1,7 +1,7 @@
 using Masterplan.Activities.Applications;
 using Masterplan.Activities.Records;
 
-namespace Masterplan.Activities.Tests.Applications;
+namespace Masterplan.Activities.Tests.Kubernetes.Applications;
 
 public sealed class ApplicationDownloadsTests
 {

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Kubernetes;
 
-namespace Masterplan.Activities.Tests.Ingress;
+namespace Masterplan.Activities.Tests.Kubernetes.Ingress;
 
 public sealed class ExposedServicesTests
 {

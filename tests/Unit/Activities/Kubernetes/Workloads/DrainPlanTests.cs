@@ -1,7 +1,7 @@
 using k8s.Models;
 using Masterplan.Activities.Kubernetes.Drain;
 
-namespace Masterplan.Activities.Tests.Workloads;
+namespace Masterplan.Activities.Tests.Kubernetes.Workloads;
 
 public sealed class DrainPlanTests
 {

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Workloads;
 
-namespace Masterplan.Activities.Tests.Workloads;
+namespace Masterplan.Activities.Tests.Kubernetes.Workloads;
 
 public sealed class LabelRulesTests
 {

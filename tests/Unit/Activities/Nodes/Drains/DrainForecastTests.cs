@@ -3,11 +3,12 @@ using k8s;
 using k8s.Models;
 using Masterplan.Activities.Drains;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Tests.Kubernetes;
 using Masterplan.Activities.Workloads;
 
-namespace Masterplan.Activities.Tests.Drains;
+namespace Masterplan.Activities.Tests.Nodes.Drains;
 
 public sealed class DrainForecastTests
 {
@@ -136,6 +137,23 @@ public sealed class DrainForecastTests
 
         forecast.Outcome.ShouldBe(outcome);
         forecast.ToString().Contains("no node can attach more volumes").ShouldBe(outcome == "blocks");
+    }
+
+    [Theory]
+    [InlineData("{}", true)]
+    [InlineData("{nodeName: demo-worker-2}", true)]
+    [InlineData("{nodeSelector: {pool: none}}", false)]
+    public void A_workload_that_starts_during_the_run_may_be_drained_later(string spec, bool isListed)
+    {
+        var plan = Plan("{}");
+        var (pod, failed) = (Pod(spec, "", "ReplicaSet"), Node("demo-worker-2"));
+        (pod.Spec.NodeName, pod.Status, failed.Status.Conditions) = ((string?)Parse(spec)["nodeName"], new() { Phase = "Pending" }, []);
+        var present = new PresentCluster([Node("demo-worker-1"), failed, Node("demo-worker-3")], [pod]);
+        var workloads = Workload.Of([pod], [Parse("{metadata: {name: web, namespace: shop}, spec: {}}")], [], [], []);
+
+        var forecast = DrainForecast.Of(present, workloads, [new("demo-worker-1", new(plan))], new(plan), atOnce: 1);
+
+        forecast.Select(one => one.Outcome).ShouldBe(isListed ? [WorkloadForecast.Interrupted] : []);
     }
 
     private static ClusterPlan Plan(string spec) => new(ResolvedSpec.OfNewCluster(spec, "demo").Spec);

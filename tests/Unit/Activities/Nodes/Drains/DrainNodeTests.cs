@@ -3,7 +3,7 @@ using Masterplan.Activities.Tests.Kubernetes;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 
-namespace Masterplan.Activities.Tests.Drains;
+namespace Masterplan.Activities.Tests.Nodes.Drains;
 
 public sealed class DrainNodeTests
 {

@@ -4,7 +4,7 @@ using Masterplan.Activities.Drains;
 using Masterplan.Activities.Tests.Kubernetes;
 using Masterplan.Activities.Workloads;
 
-namespace Masterplan.Activities.Tests.Drains;
+namespace Masterplan.Activities.Tests.Nodes.Drains;
 
 public sealed class LastReplicaRuleTests
 {

@@ -1,7 +1,8 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Driver;
+using Masterplan.Tests.Support;
 
-namespace Masterplan.Activities.Tests.Driver;
+namespace Masterplan.Activities.Tests.Nodes.Driver;
 
 public sealed class NodeOrderTests
 {
@@ -25,8 +26,13 @@ public sealed class NodeOrderTests
     [InlineData(true, false, false, "kube-proxy AwaitProxy kube-apiserver AwaitApiServer Drain Kubelet CheckProxy")]
     [InlineData(true, true, true, "kube-apiserver kube-proxy AwaitProxy AwaitApiServer Drain Kubelet CheckProxy")]
     [InlineData(false, false, true, "kube-proxy AwaitProxy kube-apiserver CheckProxy")]
-    public void An_upgrade_drains_beside_the_old_proxy_and_again_before_the_kubelet(bool isDue, bool isMidway, bool canDrain, string expected) =>
-        Words(NodeOrder.Of(NodeGoal.Version, ["kube-apiserver", "kube-proxy"], new(isDue, isMidway, canDrain))).ShouldBe(expected);
+    public void An_upgrade_drains_beside_the_old_proxy_and_again_before_the_kubelet(bool isDue, bool isMidway, bool canDrain, string expected)
+    {
+        var facts = new UpgradeFacts(isDue, isMidway, canDrain);
+        var drain = isDue ? NodeOrder.Of(NodeGoal.Drained, [], facts) : [];
+
+        Words([.. drain, .. NodeOrder.Of(NodeGoal.Version, ["kube-apiserver", "kube-proxy"], facts)]).ShouldBe(expected);
+    }
 
     [Fact]
     public void Only_the_driver_replaces_static_pods()

@@ -1,8 +1,8 @@
+using Masterplan.Activities.Driver;
 using Masterplan.Activities.Lifecycle.Settings;
-using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Specs;
 
-namespace Masterplan.Activities.Tests.Nodes;
+namespace Masterplan.Activities.Tests.Nodes.Driver;
 
 public sealed class RestartQueueTests
 {

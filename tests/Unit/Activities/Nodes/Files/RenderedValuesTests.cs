@@ -10,6 +10,7 @@ using Masterplan.Activities.Nodes.Ignition;
 using Masterplan.Activities.Pki;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Activities.Tests.Nodes.Files;
 
@@ -72,7 +73,7 @@ public sealed class RenderedValuesTests
     [Fact]
     public void The_spec_of_these_tests_has_every_string_field_of_the_schema()
     {
-        var schema = JsonNode.Parse(File.ReadAllText(Path.Combine(Repository.Root, "src/Activities/Specs/cluster-spec.schema.json")))!;
+        var schema = JsonNode.Parse(File.ReadAllText(Path.Combine(Repository.Root, "src/Activities/Clusters/Specs/cluster-spec.schema.json")))!;
         Strings(Full).Count().ShouldBe(Strings(schema).Count(value => $"{value}" == "string"));
     }
 

@@ -5,13 +5,14 @@ using Masterplan.Activities.Nodes.Programs;
 using Masterplan.Activities.Nodes.Ssh;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Runbooks;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Activities.Tests.Nodes.Programs;
 
 /// <summary>Every script, unit, step and remedy calls only programs of the table, and needs nothing that Flatcar lacks.</summary>
 public sealed partial class CalledProgramsTests
 {
-    private static readonly string[] Folders = [Repository.PathOf("src", "Activities"), Repository.PathOf("src", "Host", "Clusters")];
+    private static readonly string[] Folders = [Repository.PathOf("src", "Activities"), Repository.PathOf("src", "Operations")];
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Nodes;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Activities.Tests.Nodes.Programs;
 
@@ -26,7 +27,7 @@ internal sealed class FakePrograms : IDisposable
 
         // A file that this process has open for writing cannot be executed, and other tests fork at any time.
         File.WriteAllText($"{path}.fake", script);
-        File.CreateSymbolicLink(path, Repository.PathOf("tests", "Activities.Tests", "Nodes", "Programs", "fake-program"));
+        File.CreateSymbolicLink(path, Repository.PathOf("tests", "Unit", "Activities", "Nodes", "Programs", "fake-program"));
     }
 
     public async Task<CommandResult> RunAsync(NodeCommand command)

@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Tests.Reboots;
+namespace Masterplan.Activities.Tests.Nodes.Reboots;
 
 public sealed class RebootNodeTests
 {

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Etcd;
 
-namespace Masterplan.Activities.Tests.Reboots;
+namespace Masterplan.Activities.Tests.Nodes.Reboots;
 
 public sealed class RebootSemaphoreTests
 {

@@ -1,6 +1,7 @@
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Ssh;
 using Masterplan.Activities.Records;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Activities.Tests.Nodes.Ssh;
 

@@ -1,6 +1,6 @@
 using Masterplan.Runtime.Authoring;
 
-namespace Masterplan.Activities.Tests.Workers;
+namespace Masterplan.Activities.Tests.Nodes.Workers;
 
 public sealed class LowerWorkersTests
 {

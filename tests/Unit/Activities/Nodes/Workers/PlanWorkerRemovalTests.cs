@@ -1,8 +1,9 @@
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
+using Masterplan.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Activities.Tests.Workers;
+namespace Masterplan.Activities.Tests.Nodes.Workers;
 
 public sealed class PlanWorkerRemovalTests
 {

@@ -1,7 +1,7 @@
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Activities.Tests.Workers;
+namespace Masterplan.Activities.Tests.Nodes.Workers;
 
 public sealed class WorkerRemovalTests
 {

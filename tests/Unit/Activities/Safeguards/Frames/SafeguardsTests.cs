@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Frames;
+using Masterplan.Tests.Support;
 
-namespace Masterplan.Activities.Tests.Frames;
+namespace Masterplan.Activities.Tests.Safeguards.Frames;
 
 public sealed class SafeguardsTests
 {
@@ -27,8 +27,8 @@ public sealed class SafeguardsTests
     [Fact]
     public void A_copy_has_the_frames_of_its_original_and_an_original_cannot_lose_them()
     {
-        var framed = Shipped.Where(workflow => Safeguards.FramesOf(workflow).Any()).ToList();
-        framed.Count.ShouldBe(Safeguards.Turns.Keys.Union(Safeguards.Operations.Keys).Count());
+        var framed = Shipped.Where(workflow => Activities.Frames.Safeguards.FramesOf(workflow).Any()).ToList();
+        framed.Count.ShouldBe(Activities.Frames.Safeguards.Turns.Keys.Union(Activities.Frames.Safeguards.Operations.Keys).Count());
 
         foreach (var original in framed)
         {
@@ -43,5 +43,5 @@ public sealed class SafeguardsTests
     }
 
     private static List<string> FramesOf(JsonObject workflow) =>
-        [.. Safeguards.FramesOf(workflow).Select(frame => $"{frame.Id} {frame.Around}")];
+        [.. Activities.Frames.Safeguards.FramesOf(workflow).Select(frame => $"{frame.Id} {frame.Around}")];
 }

@@ -4,7 +4,7 @@ using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Tests.Health;
 
-namespace Masterplan.Activities.Tests.Gates;
+namespace Masterplan.Activities.Tests.Safeguards.Gates;
 
 public sealed class BaselineTests
 {

@@ -1,8 +1,8 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Interlocks;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 
-namespace Masterplan.Activities.Tests.Interlocks;
+namespace Masterplan.Activities.Tests.Safeguards.Interlocks;
 
 public sealed class InterlockTests
 {
@@ -35,7 +35,7 @@ public sealed class InterlockTests
         ["another stop"] = Sound with { StoppingMaster = "master-2" },
         ["not drained"] = Sound with { Drain = new(new(IsDrained: false)) },
         ["drain unread"] = Sound with { Drain = default },
-        ["a volume"] = Sound with { Losses = new(["a"]) },
+        ["a volume"] = Sound with { Losses = new([Volume("a")]) },
         ["volumes unread"] = Sound with { Losses = default },
         ["nothing read"] = new("master-1"),
         ["worker"] = new("worker-1") { Has = Stakes.Disk },
@@ -80,10 +80,10 @@ public sealed class InterlockTests
     [Fact]
     public void Consent_covers_what_was_listed()
     {
-        var facts = Sound with { Losses = new(["a", "b"]) };
+        var facts = Sound with { Losses = new([Volume("a"), Volume("b")]) };
 
-        Interlock.Decide(Deletion, facts, LossConsent.Of(["a"])).ShouldBeOfType<Ruling.Ask>().Losses.ShouldBe(["b"]);
-        Interlock.Decide(Deletion, facts, LossConsent.Of(["c", "b", "a"])).ShouldBeOfType<Ruling.Proceed>();
+        Interlock.Decide(Deletion, facts, ConsentTo("a")).ShouldBeOfType<Ruling.Ask>().Losses.ShouldBe([Volume("b")]);
+        Interlock.Decide(Deletion, facts, ConsentTo("c", "b", "a")).ShouldBeOfType<Ruling.Proceed>();
         Interlock.Decide(Deletion, facts, LossConsent.All).ShouldBeOfType<Ruling.Proceed>();
     }
 
@@ -93,11 +93,23 @@ public sealed class InterlockTests
         var random = new Random(1);
         for (var round = 0; round < 200; round++)
         {
-            var losses = Enumerable.Range(0, 6).Select(number => $"{number}{random.GetString("-a0 &é", random.Next(20))}").ToList();
+            var losses = Enumerable.Range(0, 6).Select(number => Volume($"{number}{random.GetString("-a0 &é", random.Next(20))}")).ToList();
             var listed = random.Next(6);
 
-            LossConsent.Parse($"{LossConsent.Of(losses[..listed])}").Uncovered(losses).ShouldBe(losses[listed..]);
-            LossConsent.Parse(losses[0][1..]).Uncovered(losses).ShouldBe(losses);
+            LossConsent.Parse($"{LossConsent.Of(losses[..listed].Select(loss => loss.Id))}").Uncovered(losses).ShouldBe(losses[listed..]);
+            LossConsent.Parse(losses[0].Key[1..]).Uncovered(losses).ShouldBe(losses);
         }
     }
+
+    [Fact]
+    public void A_drained_worker_is_kept_while_its_pods_do_not_run_elsewhere()
+    {
+        var facts = Sound with { Stranded = [new(new("Deployment", "default", "web"), "It has no pod", IsOverdue: false)] };
+
+        Interlock.Decide(Deletion, facts, LossConsent.All).ShouldBeOfType<Ruling.Keep>().Workloads.ShouldBe(facts.Stranded);
+    }
+
+    private static Loss Volume(string name) => new(LossKind.LocalData, name, $"Volume {name} loses its data.");
+
+    private static LossConsent ConsentTo(params string[] volumes) => LossConsent.Of(volumes.Select(name => Volume(name).Id));
 }

@@ -1,7 +1,7 @@
 using Masterplan.Activities.Records;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Activities.Tests.Claims;
+namespace Masterplan.Activities.Tests.Safeguards.Reservations;
 
 public sealed class DisruptionLockTests
 {

@@ -1,9 +1,9 @@
 using Masterplan.Activities.Hooks;
 using Masterplan.Activities.Specs;
 
-namespace Masterplan.Activities.Tests.Hooks;
+namespace Masterplan.Activities.Tests.Workflows.Hooks;
 
-public sealed class HookClaimTests
+public sealed class OwedHookTests
 {
     /// <summary>Small letters are first workflows, and capital letters are second ones.</summary>
     [Theory]
@@ -14,15 +14,15 @@ public sealed class HookClaimTests
     public void Every_hook_that_has_begun_is_owed(bool isAwaited, string failing, string expected)
     {
         var hooks = "abc".Select(name => new HookSpec { Name = $"{name}", Before = $"{name}", After = $"{name}".ToUpperInvariant() });
-        var claim = new HookClaim("turn", "demo", "node", "reboot") { Ahead = [.. hooks], IsAwaited = isAwaited };
+        var owed = new OwedHook("turn", "demo", "node", "reboot") { Ahead = [.. hooks], IsAwaited = isAwaited };
         var called = "";
 
         foreach (var phase in HookPhase.Both)
         {
-            while (claim.Next(phase, default) is { Call: { } call } calling)
+            while (owed.Next(phase, default) is { Call: { } call } calling)
             {
                 called += call.Hook.WorkflowOf(phase);
-                claim = calling.EndCall(call.Hook.WorkflowOf(phase) == failing ? "No." : "");
+                owed = calling.EndCall(call.Hook.WorkflowOf(phase) == failing ? "No." : "");
             }
         }
 

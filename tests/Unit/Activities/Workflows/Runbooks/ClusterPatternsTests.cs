@@ -1,6 +1,6 @@
 using Masterplan.Activities.Runbooks;
 
-namespace Masterplan.Activities.Tests.Runbooks;
+namespace Masterplan.Activities.Tests.Workflows.Runbooks;
 
 public sealed class ClusterPatternsTests
 {

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Masterplan.Activities.Nodes.Commands;
 
-namespace Masterplan.Activities.Tests.Runbooks;
+namespace Masterplan.Activities.Tests.Workflows.Runbooks;
 
 public sealed class CommandUnitTests
 {

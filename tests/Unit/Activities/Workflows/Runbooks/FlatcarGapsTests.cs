@@ -1,7 +1,7 @@
 using Masterplan.Activities.Nodes.Programs;
 using Masterplan.Activities.Runbooks;
 
-namespace Masterplan.Activities.Tests.Runbooks;
+namespace Masterplan.Activities.Tests.Workflows.Runbooks;
 
 public sealed class FlatcarGapsTests
 {

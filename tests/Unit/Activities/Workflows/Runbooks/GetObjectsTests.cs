@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Masterplan.Activities.Runbooks;
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Activities.Tests.Runbooks;
+namespace Masterplan.Activities.Tests.Workflows.Runbooks;
 
 public sealed class GetObjectsTests
 {

@@ -3,7 +3,7 @@ using k8s;
 using k8s.Models;
 using Masterplan.Activities.Runbooks;
 
-namespace Masterplan.Activities.Tests.Runbooks;
+namespace Masterplan.Activities.Tests.Workflows.Runbooks;
 
 public sealed class ObjectTroubleTests
 {

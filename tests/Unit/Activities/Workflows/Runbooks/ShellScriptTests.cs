@@ -2,7 +2,7 @@ using System.Diagnostics;
 using Masterplan.Activities.Runbooks;
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Activities.Tests.Runbooks;
+namespace Masterplan.Activities.Tests.Workflows.Runbooks;
 
 /// <summary>In the scripts, § stands for a reference.</summary>
 public sealed class ShellScriptTests

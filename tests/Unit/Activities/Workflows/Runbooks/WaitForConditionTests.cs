@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Runbooks;
 
-namespace Masterplan.Activities.Tests.Runbooks;
+namespace Masterplan.Activities.Tests.Workflows.Runbooks;
 
 public sealed class WaitForConditionTests
 {

@@ -3,7 +3,7 @@ using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Activities.Tests.Scopes;
+namespace Masterplan.Activities.Tests.Workflows.Scopes;
 
 public sealed class ClusterScopeTests
 {

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using Masterplan.Activities.Steps;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Masterplan.Activities.Tests.Steps;
+namespace Masterplan.Activities.Tests.Workflows.Steps;
 
 public sealed class AnswerDeadlineTests
 {

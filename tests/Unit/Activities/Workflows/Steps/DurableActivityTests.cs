@@ -2,7 +2,7 @@ using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Steps;
 using Masterplan.Runtime.Authoring;
 
-namespace Masterplan.Activities.Tests.Steps;
+namespace Masterplan.Activities.Tests.Workflows.Steps;
 
 public sealed class DurableActivityTests
 {

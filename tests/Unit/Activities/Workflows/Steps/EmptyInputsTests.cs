@@ -7,7 +7,7 @@ using Masterplan.Activities.Steps;
 using Masterplan.Activities.Tests.Kubernetes;
 using Masterplan.Runtime.Authoring;
 
-namespace Masterplan.Activities.Tests.Steps;
+namespace Masterplan.Activities.Tests.Workflows.Steps;
 
 public sealed class EmptyInputsTests
 {

@@ -1,7 +1,7 @@
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Activities.Tests.Steps;
+namespace Masterplan.Activities.Tests.Workflows.Steps;
 
 public sealed class EncodersTests
 {

@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
 using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring;
 
-namespace Masterplan.Activities.Tests.Steps;
+namespace Masterplan.Activities.Tests.Workflows.Steps;
 
 /// <summary>What the attempts of a <see cref="Probe"/> do, one after the other; the last one again and again. Notes when each began.</summary>
 public sealed class ProbeScript
@@ -15,9 +16,13 @@ public sealed class ProbeScript
 
     public int Attempts => attempts.Count;
 
-    public Progress Act(DateTimeOffset now)
+    /// <summary>The context of the latest attempt.</summary>
+    public ActivityExecutionContext Context { get; private set; } = default!;
+
+    public Progress Act(ActivityExecutionContext context)
     {
-        attempts.Enqueue(now);
+        Context = context;
+        attempts.Enqueue(context.GetRequiredService<TimeProvider>().GetUtcNow());
         return Acts[Math.Min(attempts.Count, Acts.Count) - 1]();
     }
 }

@@ -5,7 +5,7 @@ using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 
-namespace Masterplan.Activities.Tests.Steps;
+namespace Masterplan.Activities.Tests.Workflows.Steps;
 
 public sealed class SecretMaskTests
 {

@@ -1,10 +1,11 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using Masterplan.Host.Access;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
+using Masterplan.Server.SignIn;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Host.Tests.Access;
+namespace Masterplan.Host.Tests.Operations.Access;
 
 public sealed class AccessTests
 {

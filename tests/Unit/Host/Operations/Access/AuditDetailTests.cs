@@ -1,11 +1,11 @@
 using System.Text.Json.Nodes;
-using Masterplan.Host.Access;
-using Masterplan.Host.Tests.Api;
+using Masterplan.Host.Tests.Server.Api;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
 using Masterplan.Runtime.Runs;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Host.Tests.Access;
+namespace Masterplan.Host.Tests.Operations.Access;
 
 public sealed class AuditDetailTests
 {

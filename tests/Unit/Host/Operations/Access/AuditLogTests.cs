@@ -1,10 +1,10 @@
-using Masterplan.Host.Access;
-using Masterplan.Host.Composition;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Store;
+using Masterplan.Server.Composition;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Host.Tests.Access;
+namespace Masterplan.Host.Tests.Operations.Access;
 
 public sealed class AuditLogTests : IAsyncDisposable
 {

@@ -1,15 +1,15 @@
 using Masterplan.Activities.Backups;
 using Masterplan.Activities.KeyRings;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
-using Masterplan.Host.Exports;
-using Masterplan.Host.Setup;
-using Masterplan.Host.Tests.Formats;
+using Masterplan.Host.Tests.Server.Formats;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Setup;
 using Masterplan.Releases;
+using Masterplan.Server.Exports;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Host.Tests.Access;
+namespace Masterplan.Host.Tests.Operations.Access;
 
 /// <summary>The log has two lines from before its key, and two with it.</summary>
 public sealed class AuditSealTests : IAsyncLifetime

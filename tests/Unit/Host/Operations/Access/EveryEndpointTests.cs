@@ -2,7 +2,7 @@ using Masterplan.Host.Tests.Web;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Routing;
 
-namespace Masterplan.Host.Tests.Access;
+namespace Masterplan.Host.Tests.Operations.Access;
 
 public sealed class EveryEndpointTests(SharedServer shared) : IClassFixture<SharedServer>
 {

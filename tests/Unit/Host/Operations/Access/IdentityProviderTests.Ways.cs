@@ -1,14 +1,15 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
-using Masterplan.Host.Access;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
+using Masterplan.Server.SignIn;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.IdentityModel.Tokens;
 
-namespace Masterplan.Host.Tests.Access;
+namespace Masterplan.Host.Tests.Operations.Access;
 
 /// <summary>The ways in which providers hand out groups, and in which they fail.</summary>
 public sealed partial class IdentityProviderTests
@@ -21,6 +22,8 @@ public sealed partial class IdentityProviderTests
     private string[] _allowed = ["openid", "profile", "email", "groups"];
     private string[] _asked = [];
     private string? _basicSecret;
+    private string? _retryAfter;
+    private int _logins;
     private Action<SecurityTokenDescriptor>? _idToken;
     private Func<string> _accessToken = () => "none";
     private Func<IResult> _userInfo = Results.Unauthorized;
@@ -91,13 +94,51 @@ public sealed partial class IdentityProviderTests
                 .ShouldContain("invalid_client: '***' is wrong. Check MASTERPLAN_OIDC_CLIENT_ID and MASTERPLAN_OIDC_CLIENT_SECRET");
         }
 
+        var logins = _logins;
         await client.CheckAsync(triesSecret: false, Token);
+        _logins.ShouldBe(logins);
         (await server.Client.GetStringAsync("/health/ready", Token)).ShouldMatch("degraded.*invalid_client");
         _log.Lines.ShouldHaveSingleItem().ShouldContain("invalid_client: '***' is wrong");
 
         _basicSecret = Secret;
-        await client.CheckAsync(triesSecret: false, Token);
+        await ShouldSignInAsync(server);
         (await server.Client.GetStringAsync("/health/ready", Token)).ShouldContain("\"ready\"");
+    }
+
+    [Theory]
+    [InlineData("3600", "degraded")]
+    [InlineData("0", "\"ready\"")]
+    public async Task No_check_follows_a_429_which_ends_with_its_time(string retryAfter, string health)
+    {
+        await using var server = await StartAsync();
+        _retryAfter = retryAfter;
+        using (var answer = await SignInAsync(server))
+            (await TextAsync(answer, HttpStatusCode.ServiceUnavailable)).ShouldContain("429");
+        var logins = _logins;
+
+        await server.Services.GetRequiredService<ProviderClient>().CheckAsync(triesSecret: false, Token);
+
+        _logins.ShouldBe(logins);
+        (await server.Client.GetStringAsync("/health/ready", Token)).ShouldContain(health);
+    }
+
+    [Fact]
+    public async Task The_subject_identifies_a_person_whose_address_changes_or_is_reused()
+    {
+        await using var server = await StartAsync();
+        await ShouldSignInAsync(server);
+        var first = email;
+
+        (await server.Accounts.SignInAsync(first, "a stranger", role: null)).ShouldBeNull();
+        server.Accounts.Find(first).ShouldNotBeNull();
+
+        await server.Accounts.RemoveUserAsync(first);
+        email = "lovelace@example.org";
+        (await server.SendAsync(HttpMethod.Post, "/api/approvals/none/approve", "{}", IdToken())).Dispose();
+        await server.Accounts.SignInAsync("bob@example.org", "bob", AccessRole.Operator);
+
+        server.Accounts.List.AreOnePerson(first, email).ShouldBeTrue();
+        server.Accounts.List.AreOnePerson(first, "bob@example.org").ShouldBeFalse();
     }
 
     [Fact]
@@ -157,6 +198,11 @@ public sealed partial class IdentityProviderTests
 
     private async Task<IResult> RedeemAsync(HttpRequest request)
     {
+        Interlocked.Increment(ref _logins);
+        request.HttpContext.Response.Headers.RetryAfter = _retryAfter;
+        if (_retryAfter is not null)
+            return Results.StatusCode(StatusCodes.Status429TooManyRequests);
+
         var form = await request.ReadFormAsync();
         var expected = "Basic " + Convert.ToBase64String(Encoding.ASCII.GetBytes($"masterplan:{Uri.EscapeDataString(_basicSecret ?? "")}"));
         if (_basicSecret is not null && (request.Headers.Authorization != expected || form.ContainsKey("client_secret")))

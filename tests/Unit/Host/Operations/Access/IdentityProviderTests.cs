@@ -1,16 +1,16 @@
 using System.Net;
 using System.Security.Claims;
 using System.Security.Cryptography;
-using Masterplan.Host.Access;
-using Masterplan.Host.Setup;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Setup;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
 
-namespace Masterplan.Host.Tests.Access;
+namespace Masterplan.Host.Tests.Operations.Access;
 
 /// <summary>People sign in at an identity provider, which is played here by a server of its own.</summary>
 public sealed partial class IdentityProviderTests : IAsyncDisposable

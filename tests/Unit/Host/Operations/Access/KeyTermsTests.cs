@@ -1,8 +1,8 @@
 using System.Net;
-using Masterplan.Host.Access;
+using Masterplan.Operations.Access;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Host.Tests.Access;
+namespace Masterplan.Host.Tests.Operations.Access;
 
 public sealed class KeyTermsTests(TwoClusters fixture) : IClassFixture<TwoClusters>
 {

@@ -1,13 +1,13 @@
 using System.Net;
 using System.Text.RegularExpressions;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Elsa.Definitions.Shipped;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Workflows;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
-using static Masterplan.Host.Tests.Api.EndpointFlow;
+using static Masterplan.Host.Tests.Server.Api.EndpointFlow;
 
-namespace Masterplan.Host.Tests.Access;
+namespace Masterplan.Host.Tests.Operations.Access;
 
 /// <summary>Calls every route that may change something. A new route joins by itself, and is refused unless it is listed here.</summary>
 public sealed class LimitedRoutesTests(TwoClusters fixture) : IClassFixture<TwoClusters>

@@ -1,10 +1,10 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using Masterplan.Host.Access;
+using Masterplan.Operations.Access;
 using Masterplan.Runtime.Authoring.State;
-using static Masterplan.Host.Tests.Api.EndpointFlow;
+using static Masterplan.Host.Tests.Server.Api.EndpointFlow;
 
-namespace Masterplan.Host.Tests.Access;
+namespace Masterplan.Host.Tests.Operations.Access;
 
 /// <summary>A run carries its starter's clusters to every step and every run that it causes.</summary>
 public sealed class LimitedRunsTests(TwoClusters fixture) : IClassFixture<TwoClusters>

@@ -2,10 +2,10 @@ using System.Diagnostics;
 using System.Text;
 using Masterplan.Activities.Provisioning;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Tests.Formats;
+using Masterplan.Host.Tests.Server.Formats;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Host.Tests.Access;
+namespace Masterplan.Host.Tests.Operations.Access;
 
 /// <summary>Runs the masters' script with this machine's programs.</summary>
 [Trait("Needs", "system")]

@@ -1,10 +1,10 @@
 using System.Net;
-using Masterplan.Host.Access;
+using Masterplan.Operations.Access;
 using Masterplan.Runtime.Runs;
 using Microsoft.Extensions.DependencyInjection;
-using static Masterplan.Host.Tests.Api.EndpointFlow;
+using static Masterplan.Host.Tests.Server.Api.EndpointFlow;
 
-namespace Masterplan.Host.Tests.Access;
+namespace Masterplan.Host.Tests.Operations.Access;
 
 public sealed class SecondPersonTests(TwoClusters fixture) : IClassFixture<TwoClusters>
 {
@@ -80,7 +80,7 @@ public sealed class SecondPersonTests(TwoClusters fixture) : IClassFixture<TwoCl
 
     [Theory]
     [InlineData("prod", HttpStatusCode.Forbidden)]
-    [InlineData("staging", HttpStatusCode.Accepted)]
+    [InlineData("staging", HttpStatusCode.Conflict)]
     public async Task A_step_that_has_failed_to_ask_is_not_skipped(string cluster, HttpStatusCode status)
     {
         var admin = await fixture.Server.TokenAsync(AccessRole.Admin);

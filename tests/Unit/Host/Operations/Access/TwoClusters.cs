@@ -1,14 +1,14 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
 using Microsoft.Extensions.DependencyInjection;
-using static Masterplan.Host.Tests.Api.EndpointFlow;
+using static Masterplan.Host.Tests.Server.Api.EndpointFlow;
 
-namespace Masterplan.Host.Tests.Access;
+namespace Masterplan.Host.Tests.Operations.Access;
 
 /// <summary>A server with the specs of 'prod' and 'staging', but without machines. Only 'prod' demands a second person.</summary>
 public sealed class TwoClusters : IAsyncLifetime

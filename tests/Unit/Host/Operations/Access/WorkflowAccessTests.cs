@@ -1,13 +1,14 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using Masterplan.Host.Access;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
 using Masterplan.Runtime.Execution.Triggers;
 using Masterplan.Runtime.Runs;
+using Masterplan.Server.SignIn;
 using Microsoft.Extensions.DependencyInjection;
-using static Masterplan.Host.Tests.Api.EndpointFlow;
+using static Masterplan.Host.Tests.Server.Api.EndpointFlow;
 
-namespace Masterplan.Host.Tests.Access;
+namespace Masterplan.Host.Tests.Operations.Access;
 
 public sealed class WorkflowAccessTests(SharedServer shared) : IClassFixture<SharedServer>
 {

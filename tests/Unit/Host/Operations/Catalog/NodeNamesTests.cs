@@ -1,6 +1,6 @@
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
 
-namespace Masterplan.Host.Tests.Clusters.Operations;
+namespace Masterplan.Host.Tests.Operations.Catalog;
 
 public sealed class NodeNamesTests
 {

@@ -1,9 +1,10 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Tests;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Host.Tests.Layers;
+using Masterplan.Operations.Catalog;
+using Masterplan.Tests.Support;
 
-namespace Masterplan.Host.Tests.Clusters.Operations;
+namespace Masterplan.Host.Tests.Operations.Catalog;
 
 public sealed class OperationTests
 {
@@ -62,14 +63,17 @@ public sealed class OperationTests
     }
 
     [Theory]
-    [InlineData("Activities", "Claims", "Composition")]
-    [InlineData("Host/Clusters", "Operations", "Runs", "Webhooks")]
+    [InlineData("Activities", "Safeguards/Reservations", "Workflows/Composition")]
+    [InlineData("Operations", "Catalog", "Runs", "Runs/Webhooks", "Workflows")]
     public void No_feature_compares_workflow_ids(string root, params string[] foundations)
     {
         var comparison = new Regex(@"(\b(is|not|or)|[=!]=|\w:) \(?WorkflowIds\.|WorkflowIds\.\w+ (=>|[=!]=)");
-        var files = Directory.GetDirectories(Repository.PathOf("src", root))
-            .ExceptBy([.. foundations, "bin", "obj"], Path.GetFileName)
-            .SelectMany(folder => Directory.GetFiles(folder, "*.cs", SearchOption.AllDirectories))
+        var exempt = foundations.Select(folder => $"src/{root}/{folder}").ToList();
+        var files = (
+            from file in Directory.GetFiles(Repository.PathOf("src", root), "*.cs", SearchOption.AllDirectories)
+            let folder = Path.GetRelativePath(Repository.Root, Path.GetDirectoryName(file)!)
+            where !file.Contains("/obj/", StringComparison.Ordinal) && !exempt.Contains(LayerOrder.Around(folder))
+            select file)
             .ToList();
 
         files.ShouldNotBeEmpty();

@@ -1,15 +1,15 @@
 using Masterplan.Activities.Composition;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Tests.Exports;
-using Masterplan.Host.Tests.Formats;
+using Masterplan.Host.Tests.Server.Exports;
+using Masterplan.Host.Tests.Server.Formats;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Host.Tests.KeyRings;
+namespace Masterplan.Host.Tests.Operations.KeyRings;
 
 /// <summary>Each write has its own access to the database, and no handler cleans up. So a throw there equals a kill.</summary>
 [Trait("Needs", "system")]
-public sealed class InterruptedReplacementTests(Server server) : IClassFixture<Server>, IAsyncDisposable
+public sealed class InterruptedReplacementTests(DatabaseServer server) : IClassFixture<DatabaseServer>, IAsyncDisposable
 {
     private static readonly string[] Names = ["clusters/demo/ssh", "clusters/demo/backups/1/infra/000000", "notifications/ops"];
 

@@ -1,6 +1,6 @@
 using Masterplan.Activities.KeyRings;
 
-namespace Masterplan.Host.Tests.KeyRings;
+namespace Masterplan.Host.Tests.Operations.KeyRings;
 
 public sealed class KeyRingFolderTests
 {

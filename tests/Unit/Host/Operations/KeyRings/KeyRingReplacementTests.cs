@@ -4,14 +4,14 @@ using Masterplan.Activities.Composition;
 using Masterplan.Activities.KeyRings;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Access;
-using Masterplan.Host.Tests.Formats;
+using Masterplan.Host.Tests.Server.Formats;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Masterplan.Host.Tests.KeyRings;
+namespace Masterplan.Host.Tests.Operations.KeyRings;
 
 public sealed class KeyRingReplacementTests : IAsyncLifetime
 {

@@ -4,7 +4,7 @@ using Masterplan.Activities.KeyRings;
 using Masterplan.Activities.Records;
 using Microsoft.EntityFrameworkCore;
 
-namespace Masterplan.Host.Tests.KeyRings;
+namespace Masterplan.Host.Tests.Operations.KeyRings;
 
 /// <summary>The parts of one host that use the key ring. A test can interrupt each of their accesses to the database.</summary>
 internal sealed class RingHost : IDbContextFactory<ClusterDatabase>

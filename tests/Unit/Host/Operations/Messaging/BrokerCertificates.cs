@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
-namespace Masterplan.Host.Tests.Clusters.Messaging;
+namespace Masterplan.Host.Tests.Operations.Messaging;
 
 /// <summary>A private authority, and one certificate for localhost that the broker and its client both use.</summary>
 internal sealed class BrokerCertificates : IDisposable

@@ -1,7 +1,7 @@
 using System.Threading.Channels;
 using MassTransit;
-using Masterplan.Host.Clusters.Messaging;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Messaging;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Execution.Hosts;
@@ -10,7 +10,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 
-namespace Masterplan.Host.Tests.Clusters.Messaging;
+namespace Masterplan.Host.Tests.Operations.Messaging;
 
 public sealed class BrokerTests
 {

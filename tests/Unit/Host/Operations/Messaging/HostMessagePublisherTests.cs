@@ -1,12 +1,12 @@
 using System.Reflection;
 using System.Threading.Channels;
 using MassTransit;
-using Masterplan.Host.Clusters.Messaging;
+using Masterplan.Operations.Messaging;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Masterplan.Host.Tests.Clusters.Messaging;
+namespace Masterplan.Host.Tests.Operations.Messaging;
 
 public sealed class HostMessagePublisherTests
 {

@@ -1,9 +1,9 @@
 using Masterplan.Activities.Lifecycle.Planning;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Plans;
+using Masterplan.Operations.Plans;
 
-namespace Masterplan.Host.Tests.Clusters.Plans;
+namespace Masterplan.Host.Tests.Operations.Plans;
 
 public sealed class PlanTextTests
 {

@@ -1,6 +1,6 @@
-using Masterplan.Host.Clusters.Runs;
+using Masterplan.Operations.Runs;
 
-namespace Masterplan.Host.Tests.Clusters.Runs;
+namespace Masterplan.Host.Tests.Operations.Runs;
 
 public sealed class RunDetailTests
 {

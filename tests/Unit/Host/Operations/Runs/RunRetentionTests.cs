@@ -1,16 +1,16 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Runs;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Runs;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Masterplan.Host.Tests.Clusters.Runs;
+namespace Masterplan.Host.Tests.Operations.Runs;
 
 public sealed class RunRetentionTests
 {
@@ -35,7 +35,7 @@ public sealed class RunRetentionTests
 
         var clock = new FakeTimeProvider(TimeProvider.System.GetUtcNow());
         using var archive = new TemporaryFolder();
-        using var retention = new RunRetention(instances, server.Services.GetRequiredService<RunDetails>(), new(instances, changes), clock, new() { Days = 30, Most = 2, Archive = archive.Path }, server.Services.GetRequiredService<FrequentBackupRuns>(), NullLogger<RunRetention>.Instance);
+        using var retention = new RunRetention(instances, server.Services.GetRequiredService<RunDetails>(), new(instances, changes), clock, new() { Days = 30, Most = 2, Archive = archive.Path }, server.Services.GetRequiredService<FrequentBackupRuns>(), [], NullLogger<RunRetention>.Instance);
         await retention.DeleteOldAsync(Token);
         (await instances.ListAsync(new(), Token)).Items.Select(run => run.RootInstanceId).Distinct().ShouldBe(runs.Skip(1), ignoreOrder: true);
 

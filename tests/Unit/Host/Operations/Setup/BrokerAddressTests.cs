@@ -1,7 +1,7 @@
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 
-namespace Masterplan.Host.Tests.Setup;
+namespace Masterplan.Host.Tests.Operations.Setup;
 
 public sealed class BrokerAddressTests
 {

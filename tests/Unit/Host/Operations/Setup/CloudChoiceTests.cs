@@ -1,6 +1,6 @@
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 
-namespace Masterplan.Host.Tests.Setup;
+namespace Masterplan.Host.Tests.Operations.Setup;
 
 public sealed class CloudChoiceTests
 {

@@ -1,7 +1,7 @@
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Masterplan.Host.Tests.Setup;
+namespace Masterplan.Host.Tests.Operations.Setup;
 
 public sealed class DataFolderTests
 {

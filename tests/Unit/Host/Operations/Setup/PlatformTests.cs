@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
 using Masterplan.Activities.Steps;
 using Masterplan.Host.Commands;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 
-namespace Masterplan.Host.Tests.Setup;
+namespace Masterplan.Host.Tests.Operations.Setup;
 
 public sealed class PlatformTests
 {

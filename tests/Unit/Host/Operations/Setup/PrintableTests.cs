@@ -1,12 +1,12 @@
 using System.Text.Json;
 using Masterplan.Host.Commands;
-using Masterplan.Host.Composition;
-using Masterplan.Host.Setup;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Json;
+using Masterplan.Server.Composition;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Masterplan.Host.Tests.Setup;
+namespace Masterplan.Host.Tests.Operations.Setup;
 
 public sealed class PrintableTests
 {

@@ -1,10 +1,10 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Activities.Tests;
-using Masterplan.Host.Clusters.Triggers;
+using Masterplan.Operations.Triggers;
+using Masterplan.Tests.Support;
 
-namespace Masterplan.Host.Tests.Clusters.Triggers;
+namespace Masterplan.Host.Tests.Operations.Triggers;
 
 public sealed class TriggerTests
 {

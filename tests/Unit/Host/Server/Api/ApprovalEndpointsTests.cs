@@ -1,15 +1,15 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Approvals;
-using Masterplan.Host.Tests.Pages;
+using Masterplan.Host.Tests.Server.Pages;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Approvals;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Runs;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Host.Tests.Api;
+namespace Masterplan.Host.Tests.Server.Api;
 
 public sealed class ApprovalEndpointsTests
 {

@@ -1,9 +1,9 @@
 using System.Net;
 using System.Text.Json;
-using Masterplan.Host.Access;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
 
-namespace Masterplan.Host.Tests.Api;
+namespace Masterplan.Host.Tests.Server.Api;
 
 public sealed class BadSpecsTests
 {

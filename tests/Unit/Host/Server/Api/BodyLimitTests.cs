@@ -1,9 +1,9 @@
 using System.Net.Sockets;
 using System.Text;
-using Masterplan.Host.Access;
-using static Masterplan.Host.Tests.Api.EndpointFlow;
+using Masterplan.Operations.Access;
+using static Masterplan.Host.Tests.Server.Api.EndpointFlow;
 
-namespace Masterplan.Host.Tests.Api;
+namespace Masterplan.Host.Tests.Server.Api;
 
 public sealed class BodyLimitTests(KnownCluster fixture) : IClassFixture<KnownCluster>
 {

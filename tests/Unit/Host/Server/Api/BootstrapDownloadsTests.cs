@@ -5,8 +5,8 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Access;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Runs;
 using Microsoft.AspNetCore.Builder;
@@ -14,7 +14,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Host.Tests.Api;
+namespace Masterplan.Host.Tests.Server.Api;
 
 /// <summary>Rehearsed nodes, but the download code of a real cloud. A mirror on loopback gets every request for upstream.</summary>
 public sealed class BootstrapDownloadsTests

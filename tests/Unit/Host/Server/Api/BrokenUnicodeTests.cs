@@ -1,9 +1,9 @@
 using System.Net;
 using System.Text;
-using Masterplan.Host.Access;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
 
-namespace Masterplan.Host.Tests.Api;
+namespace Masterplan.Host.Tests.Server.Api;
 
 public sealed class BrokenUnicodeTests(BrokenUnicodeTests.Host host) : IClassFixture<BrokenUnicodeTests.Host>
 {

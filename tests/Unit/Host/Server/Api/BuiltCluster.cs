@@ -1,11 +1,11 @@
 using System.Text.Json.Nodes;
-using Masterplan.Host.Access;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Runs;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Host.Tests.Api;
+namespace Masterplan.Host.Tests.Server.Api;
 
 /// <summary>A server with a small cluster that was asked for over HTTP; for tests that leave it as it is.</summary>
 public sealed class BuiltCluster : IAsyncLifetime

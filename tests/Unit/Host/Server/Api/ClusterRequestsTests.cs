@@ -2,16 +2,16 @@ using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Claims;
-using Masterplan.Host.Tests.Clusters.Webhooks;
+using Masterplan.Host.Tests.Operations.Runs.Webhooks;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Runs.Reservations;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Execution;
 using Masterplan.Runtime.Runs;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Host.Tests.Api;
+namespace Masterplan.Host.Tests.Server.Api;
 
 public sealed class ClusterRequestsTests : IAsyncLifetime
 {

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 
-namespace Masterplan.Host.Tests.Api;
+namespace Masterplan.Host.Tests.Server.Api;
 
 /// <summary>Writes workflows that begin with an HttpEndpoint.</summary>
 internal static class EndpointFlow

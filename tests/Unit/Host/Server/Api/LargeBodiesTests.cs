@@ -1,15 +1,15 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using Masterplan.Host.Access;
-using Masterplan.Host.Api;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
 using Masterplan.Runtime.Runs;
+using Masterplan.Server.Api;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
-using static Masterplan.Host.Tests.Api.EndpointFlow;
+using static Masterplan.Host.Tests.Server.Api.EndpointFlow;
 
-namespace Masterplan.Host.Tests.Api;
+namespace Masterplan.Host.Tests.Server.Api;
 
 public sealed class LargeBodiesTests(SharedServer shared) : IClassFixture<SharedServer>
 {

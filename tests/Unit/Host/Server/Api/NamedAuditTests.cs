@@ -1,12 +1,12 @@
 using System.Text.Json.Nodes;
-using Masterplan.Host.Access;
-using Masterplan.Host.Tests.Pages;
+using Masterplan.Host.Tests.Server.Pages;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Json;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Host.Tests.Api;
+namespace Masterplan.Host.Tests.Server.Api;
 
 public sealed class NamedAuditTests(SharedServer shared) : IClassFixture<SharedServer>
 {

@@ -1,8 +1,8 @@
 using CsCheck;
-using Masterplan.Host.Api;
-using Masterplan.Runtime.Tests;
+using Masterplan.Server.Api;
+using Masterplan.Tests.Support;
 
-namespace Masterplan.Host.Tests.Api;
+namespace Masterplan.Host.Tests.Server.Api;
 
 public sealed class PreferredWaitTests
 {

@@ -1,14 +1,15 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Steering;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Monitoring.Nodes;
+using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Runs;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Host.Tests.Api;
+namespace Masterplan.Host.Tests.Server.Api;
 
 public sealed class RunEndpointsTests : IAsyncLifetime
 {
@@ -99,7 +100,11 @@ public sealed class RunEndpointsTests : IAsyncLifetime
     {
         await server.DisposeAsync();
         server = await TestServer.StartWithCloudAsync(replace: services =>
-            services.AddSingleton<RunSteering>(_ => throw new ArgumentException("sesame")));
+        {
+            // The watch would meet the fault first, at the server's start.
+            services.Remove(services.Single(service => service.ImplementationType == typeof(FreePortWatch)));
+            services.AddSingleton<RunSteering>(_ => throw new ArgumentException("sesame"));
+        });
 
         var answer = await SendAsync(HttpMethod.Post, "/api/runs/any/retry");
 
@@ -130,6 +135,7 @@ public sealed class RunEndpointsTests : IAsyncLifetime
     public async Task The_document_describes_every_path_and_the_page_shows_it()
     {
         var document = (await SendAsync(HttpMethod.Get, "/api/openapi.json")).Body!;
+        $"{document["components"]!["schemas"]!["RunLine"]!["description"]}".ShouldStartWith("The status is `under way`");
         document["paths"]!.AsObject().Select(path => path.Key).ShouldBe(
             ["/api/clusters", "/api/clusters/{name}", "/api/clusters/{name}/certificates", "/api/clusters/{name}/backups", "/api/clusters/{name}/backups/fetch", "/api/clusters/{name}/backups/{id}/diff", "/api/clusters/{name}/plan", "/api/clusters/{name}/apply-plan", "/api/doctor", "/api/clusters/{name}/nodes/{node}/logs", "/api/clusters/{name}/nodes/{node}/ssh", "/api/clusters/{name}/nodes/{node}/console", "/api/clusters/{name}/dry-run/{workflow}", "/api/clusters/{name}/artifacts", "/api/clusters/{name}/volumes", "/api/clusters/{name}/losses", "/api/clusters/{name}/locks/{holder}", "/api/clusters/{name}/registries/{host}", "/api/clusters/{name}/secrets", "/api/clusters/{name}/secrets/{secret}", "/api/clusters/{name}/kubeconfig", "/api/clusters/{name}/kubeconfig/sign-in", "/api/clusters/{name}/ssh-key", "/api/clusters/{name}/upgrade-check", "/api/runs", "/api/runs/{id}", "/api/runs/{id}/events", "/api/runs/{id}/result", "/api/runs/{id}/summary", "/api/audit", "/api/audit/check",
              "/api/clusters/{name}/backups/{id}/archive", "/api/clusters/{name}/written-out", "/api/clusters/{name}/forget",
@@ -139,7 +145,7 @@ public sealed class RunEndpointsTests : IAsyncLifetime
              "/api/approvals", "/api/approvals/{id}", "/api/approvals/{id}/approve", "/api/approvals/{id}/reject",
              "/api/notifications", "/api/notifications/channels/{name}", "/api/notifications/channels/{name}/test", "/api/clusters/{name}/support-bundle",
              "/api/key-ring", "/api/key-ring/rotate", "/api/key-ring/complete", "/api/clusters/{name}/audit-logs", "/api/clusters/{name}/audit-logs/{log}",
-             "/api/host", "/api/users", "/api/users/{name}", "/api/users/{name}/password", "/api/users/{name}/credentials", "/api/users/{name}/clusters", "/api/groups", "/api/groups/clusters", "/api/keys", "/api/keys/{name}",
+             "/api/host", "/api/users", "/api/users/{name}", "/api/users/{name}/password", "/api/users/{name}/credentials", "/api/users/{name}/clusters", "/api/groups", "/api/groups/clusters", "/api/keys", "/api/keys/{name}", "/api/keys/{name}/credentials",
              "/api/runs/{id}/retry-latest", "/api/runs/{id}/force-cancel", "/api/runs/{id}/dismiss",
              "/api/runs/{id}/pause", "/api/runs/{id}/resume", "/api/runs/{id}/retry", "/api/runs/{id}/retry-alike", "/api/runs/{id}/skip", "/api/runs/{id}/cancel", "/api/workflows/{id}/shipped",
              "/api/workflows", "/api/workflows/updates", "/api/workflows/{id}/difference", "/api/workflows/{id}/keep", "/api/workflows/{id}/merge", "/api/clusters/{name}/reboot-lock/{machine}", "/api/clusters/{name}/spec",

@@ -1,11 +1,11 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using Masterplan.Host.Access;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
 using Masterplan.Runtime.Runs;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Host.Tests.Api;
+namespace Masterplan.Host.Tests.Server.Api;
 
 public sealed class RunEventStreamTests(BuiltCluster built) : IClassFixture<BuiltCluster>
 {

@@ -1,17 +1,17 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using CsCheck;
-using Masterplan.Host.Access;
-using Masterplan.Host.Api;
-using Masterplan.Host.Tests.Pages;
+using Masterplan.Host.Tests.Server.Pages;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
 using Masterplan.Runtime.Activities.Scheduling;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
-using Masterplan.Runtime.Tests;
+using Masterplan.Server.Api;
+using Masterplan.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Host.Tests.Api;
+namespace Masterplan.Host.Tests.Server.Api;
 
 public sealed class RunFilterTests
 {
@@ -60,7 +60,7 @@ public sealed class RunFilterTests
     [InlineData("trigger night@demo", "night@demo", true)]
     [InlineData(null, "ada", false)]
     public void A_starter_is_found_by_whole_words(string? who, string wanted, bool matches) =>
-        RunStarters.Matches(who, wanted).ShouldBe(matches);
+        RunOrigins.Matches(who, wanted).ShouldBe(matches);
 
     [Fact]
     public async Task Runs_are_filtered_by_time_and_starter_before_they_are_cut_into_pages()

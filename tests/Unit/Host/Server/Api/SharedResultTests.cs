@@ -1,17 +1,17 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using Masterplan.Host.Access;
-using Masterplan.Host.Tests.Exports;
+using Masterplan.Host.Tests.Server.Exports;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
 using Microsoft.Extensions.DependencyInjection;
-using static Masterplan.Host.Tests.Api.EndpointFlow;
+using static Masterplan.Host.Tests.Server.Api.EndpointFlow;
 
-namespace Masterplan.Host.Tests.Api;
+namespace Masterplan.Host.Tests.Server.Api;
 
 [Trait("Needs", "system")]
-public sealed class SharedResultTests(Server postgres) : IClassFixture<Server>
+public sealed class SharedResultTests(DatabaseServer postgres) : IClassFixture<DatabaseServer>
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 

@@ -3,13 +3,13 @@ using System.Text.Json.Nodes;
 using Masterplan.Activities.Pki;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Status;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Monitoring.Status;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Host.Tests.Api;
+namespace Masterplan.Host.Tests.Server.Api;
 
 public sealed class StoredSpecsTests : IAsyncLifetime
 {

@@ -1,10 +1,10 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using Masterplan.Host.Access;
 using Masterplan.Host.Tests.Web;
-using static Masterplan.Host.Tests.Api.EndpointFlow;
+using Masterplan.Operations.Access;
+using static Masterplan.Host.Tests.Server.Api.EndpointFlow;
 
-namespace Masterplan.Host.Tests.Api;
+namespace Masterplan.Host.Tests.Server.Api;
 
 public sealed class WaitingRunsTests(SharedServer shared) : IClassFixture<SharedServer>
 {

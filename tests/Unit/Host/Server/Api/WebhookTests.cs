@@ -3,14 +3,14 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
 using Masterplan.Runtime.Json;
 using Masterplan.Runtime.Runs;
 using Microsoft.Extensions.DependencyInjection;
-using static Masterplan.Host.Tests.Api.EndpointFlow;
+using static Masterplan.Host.Tests.Server.Api.EndpointFlow;
 
-namespace Masterplan.Host.Tests.Api;
+namespace Masterplan.Host.Tests.Server.Api;
 
 public sealed class WebhookTests(KnownCluster fixture) : IClassFixture<KnownCluster>
 {

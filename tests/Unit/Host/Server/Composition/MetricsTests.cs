@@ -1,9 +1,9 @@
 using System.Net;
-using Masterplan.Activities.Tests;
-using Masterplan.Host.Access;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
+using Masterplan.Tests.Support;
 
-namespace Masterplan.Host.Tests.Composition;
+namespace Masterplan.Host.Tests.Server.Composition;
 
 public sealed class MetricsTests
 {

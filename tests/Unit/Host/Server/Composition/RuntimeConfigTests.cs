@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 
-namespace Masterplan.Host.Tests.Composition;
+namespace Masterplan.Host.Tests.Server.Composition;
 
 public sealed class RuntimeConfigTests
 {

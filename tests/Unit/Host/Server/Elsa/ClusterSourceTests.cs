@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
-using Masterplan.Host.Access;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
 
-namespace Masterplan.Host.Tests.Elsa;
+namespace Masterplan.Host.Tests.Server.Elsa;
 
 public sealed class ClusterSourceTests(SharedServer shared) : IClassFixture<SharedServer>
 {

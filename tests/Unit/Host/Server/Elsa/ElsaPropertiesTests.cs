@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Tests;
+using Masterplan.Tests.Support;
 
-namespace Masterplan.Host.Tests.Elsa;
+namespace Masterplan.Host.Tests.Server.Elsa;
 
 /// <summary>An Elsa server silently drops a property that its activity lacks.</summary>
 public sealed class ElsaPropertiesTests
@@ -44,7 +44,7 @@ public sealed class ElsaPropertiesTests
 
     /// <summary>The module is compiled only where Elsa's packages are, so its source is read.</summary>
     private static IEnumerable<string> OfModule() =>
-        from file in Directory.GetFiles(Repository.PathOf("src/Activities/Composition/ElsaServer"))
+        from file in Directory.GetFiles(Repository.PathOf("src/Activities/Workflows/Composition/ElsaServer"))
         from type in Regex.Matches(File.ReadAllText(file), @"class (\w+) : Elsa\..*?\n}", RegexOptions.Singleline)
         from input in Regex.Matches(type.Value, @"public Input<\S+ (\w+)")
         select $"Elsa.{type.Groups[1]}.{input.Groups[1]}";

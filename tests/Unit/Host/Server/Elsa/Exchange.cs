@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 
-namespace Masterplan.Host.Tests.Elsa;
+namespace Masterplan.Host.Tests.Server.Elsa;
 
 /// <summary>One request and what its answer has to be like: the status, and of each member whether it is text, number, flag, list or object.</summary>
 /// <param name="Name">What is asked.</param>

@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Masterplan.Host.Access;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
 
-namespace Masterplan.Host.Tests.Elsa;
+namespace Masterplan.Host.Tests.Server.Elsa;
 
 /// <summary>Plays requests as Studio sends them, each file on a server of its own.</summary>
 public sealed class ExchangeTests
@@ -20,7 +20,7 @@ public sealed class ExchangeTests
         await using var server = await TestServer.StartAsync();
         var token = await server.TokenAsync(AccessRole.Admin);
         var captured = new Dictionary<string, string>();
-        var exchanges = JsonSerializer.Deserialize<List<Exchange>>(await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "Elsa", "Exchanges", $"{file}.json"), TestContext.Current.CancellationToken), JsonSerializerOptions.Web)!;
+        var exchanges = JsonSerializer.Deserialize<List<Exchange>>(await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "Server", "Elsa", "Exchanges", $"{file}.json"), TestContext.Current.CancellationToken), JsonSerializerOptions.Web)!;
         var faults = new List<string>();
         foreach (var exchange in exchanges)
         {

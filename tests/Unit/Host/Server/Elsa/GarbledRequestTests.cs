@@ -1,10 +1,10 @@
 using System.Net;
 using System.Text;
-using Masterplan.Host.Access;
-using Masterplan.Host.Tests.Api;
+using Masterplan.Host.Tests.Server.Api;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
 
-namespace Masterplan.Host.Tests.Elsa;
+namespace Masterplan.Host.Tests.Server.Elsa;
 
 public sealed class GarbledRequestTests(SharedServer shared) : IClassFixture<SharedServer>
 {

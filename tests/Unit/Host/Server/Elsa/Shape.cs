@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
-namespace Masterplan.Host.Tests.Elsa;
+namespace Masterplan.Host.Tests.Server.Elsa;
 
 /// <summary>Compares an answer with what it has to be like. More members are fine.</summary>
 internal static class Shape

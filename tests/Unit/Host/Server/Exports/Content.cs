@@ -1,8 +1,8 @@
 using System.Globalization;
-using Masterplan.Host.Exports;
 using Masterplan.Runtime.Hosting.Copies;
+using Masterplan.Server.Exports;
 
-namespace Masterplan.Host.Tests.Exports;
+namespace Masterplan.Host.Tests.Server.Exports;
 
 /// <summary>All that a place holds, as text, table by table and row by row, so that two can be compared.</summary>
 internal static class Content

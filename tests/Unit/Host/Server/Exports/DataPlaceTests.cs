@@ -1,16 +1,16 @@
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Exports;
-using Masterplan.Host.Setup;
-using Masterplan.Host.Tests.Api;
+using Masterplan.Host.Tests.Server.Api;
+using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Store;
+using Masterplan.Server.Exports;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Masterplan.Host.Tests.Exports;
+namespace Masterplan.Host.Tests.Server.Exports;
 
 /// <summary>What is exported beside a host that works, and imported elsewhere: nothing more and nothing less, and never half.</summary>
 [Trait("Needs", "system")]
-public sealed class DataPlaceTests(BuiltCluster cluster, Server server) : IClassFixture<BuiltCluster>, IClassFixture<Server>, IDisposable
+public sealed class DataPlaceTests(BuiltCluster cluster, DatabaseServer server) : IClassFixture<BuiltCluster>, IClassFixture<DatabaseServer>, IDisposable
 {
     private readonly TemporaryFolder root = new();
     private int folders;
@@ -48,7 +48,7 @@ public sealed class DataPlaceTests(BuiltCluster cluster, Server server) : IClass
         var postgres = await server.NewDatabaseAsync();
         await ExportAsync();
         await ImportAsync(() => ServerAsync(postgres));
-        await Server.ExecuteAsync(postgres, "INSERT INTO Changes (Run, Cluster, Kind, What, At, IsMade) VALUES ('a', 'b', 'c', 'd', 1, true)");
+        await DatabaseServer.ExecuteAsync(postgres, "INSERT INTO Changes (Run, Cluster, Kind, What, At, IsMade) VALUES ('a', 'b', 'c', 'd', 1, true)");
     }
 
     [Fact]
@@ -61,7 +61,7 @@ public sealed class DataPlaceTests(BuiltCluster cluster, Server server) : IClass
         var writing = Task.Run(async () =>
         {
             while (!enough.IsCancellationRequested)
-                await Server.ExecuteAsync(postgres, "WITH change AS (INSERT INTO Changes (Run, Cluster, Kind, What, At, IsMade) VALUES ('a', 'b', 'c', 'd', 1, true)) INSERT INTO WorkItems (Id, InstanceId, Kind, CreatedAt) VALUES (gen_random_uuid(), 'a', 0, 1)");
+                await DatabaseServer.ExecuteAsync(postgres, "WITH change AS (INSERT INTO Changes (Run, Cluster, Kind, What, At, IsMade) VALUES ('a', 'b', 'c', 'd', 1, true)) INSERT INTO WorkItems (Id, InstanceId, Kind, CreatedAt) VALUES (gen_random_uuid(), 'a', 0, 1)");
         }, Token);
         var counts = new List<int>();
         for (var export = 0; export < 6; export++)

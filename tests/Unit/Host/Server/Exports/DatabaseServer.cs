@@ -1,10 +1,10 @@
 using Masterplan.Services;
 using Npgsql;
 
-namespace Masterplan.Host.Tests.Exports;
+namespace Masterplan.Host.Tests.Server.Exports;
 
 /// <summary>A PostgreSQL server for the tests of a class.</summary>
-public sealed class Server : IAsyncLifetime
+public sealed class DatabaseServer : IAsyncLifetime
 {
     private PostgresServer postgres = null!;
 

@@ -2,11 +2,11 @@ using System.IO.Compression;
 using System.Security.Cryptography;
 using CsCheck;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Exports;
-using Masterplan.Host.Setup;
-using Masterplan.Runtime.Tests;
+using Masterplan.Operations.Setup;
+using Masterplan.Server.Exports;
+using Masterplan.Tests.Support;
 
-namespace Masterplan.Host.Tests.Exports;
+namespace Masterplan.Host.Tests.Server.Exports;
 
 /// <summary>Whoever knows the passphrase can encrypt anything.</summary>
 public sealed class ExportContentTests

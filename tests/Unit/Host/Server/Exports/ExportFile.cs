@@ -1,8 +1,8 @@
-using Masterplan.Host.Exports;
 using Masterplan.Runtime.Hosting.Copies;
+using Masterplan.Server.Exports;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Masterplan.Host.Tests.Exports;
+namespace Masterplan.Host.Tests.Server.Exports;
 
 /// <summary>A small export with every kind of value, of more than one chunk.</summary>
 internal static class ExportFile

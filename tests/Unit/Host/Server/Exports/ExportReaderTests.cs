@@ -1,8 +1,8 @@
 using System.Text;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Exports;
+using Masterplan.Server.Exports;
 
-namespace Masterplan.Host.Tests.Exports;
+namespace Masterplan.Host.Tests.Server.Exports;
 
 /// <summary>The file's format: what was written is read, and whatever was done to it in between is noticed.</summary>
 public sealed class ExportReaderTests(ITestOutputHelper output)

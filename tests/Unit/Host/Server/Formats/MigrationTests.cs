@@ -1,18 +1,18 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Composition;
-using Masterplan.Host.Setup;
-using Masterplan.Host.Tests.Exports;
+using Masterplan.Activities.Reservations;
+using Masterplan.Host.Tests.Server.Exports;
+using Masterplan.Operations.Setup;
 using Masterplan.Releases;
 using Masterplan.Runtime.Store;
+using Masterplan.Server.Composition;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 
-namespace Masterplan.Host.Tests.Formats;
+namespace Masterplan.Host.Tests.Server.Formats;
 
 [Trait("Needs", "system")]
-public sealed class MigrationTests(Server server) : IClassFixture<Server>, IDisposable
+public sealed class MigrationTests(DatabaseServer server) : IClassFixture<DatabaseServer>, IDisposable
 {
     // Defaults are left out, because a column that is added to existing rows needs one, and the model does not.
     // The model calls the view DisruptionLocks a table, so that it can write there.
@@ -92,7 +92,7 @@ public sealed class MigrationTests(Server server) : IClassFixture<Server>, IDisp
         var locks = new DisruptionLock(databases, TimeProvider.System);
         (await locks.TakeAsync("demo", "other", "", Token)).ShouldBe(new("run/node", "a \"test\"", 7, end));
         (await locks.IsHeldByAsync("run", Token)).ShouldBeTrue();
-        (await NodeClaim.ListAsync(new(databases), "demo", Token)).ShouldBe([new(child, "demo-master-1")]);
+        (await NodeReservation.ListAsync(new(databases), "demo", Token)).ShouldBe([new(child, "demo-master-1")]);
     }
 
     [Theory]

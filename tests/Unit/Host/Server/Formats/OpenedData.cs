@@ -1,15 +1,15 @@
 using System.Data.Common;
-using Masterplan.Host.Composition;
-using Masterplan.Host.Exports;
-using Masterplan.Host.Formats;
-using Masterplan.Host.Setup;
-using Masterplan.Host.Tests.Exports;
+using Masterplan.Host.Tests.Server.Exports;
+using Masterplan.Operations.Setup;
 using Masterplan.Releases;
+using Masterplan.Server.Composition;
+using Masterplan.Server.Exports;
+using Masterplan.Server.Formats;
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 
-namespace Masterplan.Host.Tests.Formats;
+namespace Masterplan.Host.Tests.Server.Formats;
 
 /// <summary>A data folder or a PostgreSQL database, opened as every command opens it.</summary>
 internal sealed record OpenedData(string Data, string Keys, string? Postgres = null)

@@ -2,18 +2,18 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
-using Masterplan.Host.Setup;
-using Masterplan.Host.Tests.Exports;
+using Masterplan.Host.Tests.Server.Exports;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Setup;
 using Masterplan.Releases;
 using Masterplan.Runtime.Definitions;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Host.Tests.Formats;
+namespace Masterplan.Host.Tests.Server.Formats;
 
-/// <summary>Opens what the released programs wrote. tests/Rehearsals continues to work with it.</summary>
+/// <summary>Opens what the released programs wrote. tests/System/Rehearsals continues to work with it.</summary>
 [Trait("Needs", "system")]
-public sealed class ReleasedDataTests(Server server) : IClassFixture<Server>, IDisposable
+public sealed class ReleasedDataTests(DatabaseServer server) : IClassFixture<DatabaseServer>, IDisposable
 {
     private readonly TemporaryFolder _root = new();
 

@@ -1,11 +1,11 @@
 using System.Net;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
 using Masterplan.Runtime.Definitions;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Host.Tests.Pages;
+namespace Masterplan.Host.Tests.Server.Pages;
 
 public sealed class ClusterPageTests(SharedServer shared) : IClassFixture<SharedServer>
 {

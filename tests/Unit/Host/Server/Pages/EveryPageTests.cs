@@ -2,16 +2,16 @@ using System.Net;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Pages;
-using Masterplan.Host.Pages.Admin;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Catalog;
+using Masterplan.Server.Pages;
+using Masterplan.Server.Pages.Admin;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Host.Tests.Pages;
+namespace Masterplan.Host.Tests.Server.Pages;
 
 public sealed partial class EveryPageTests(SharedServer shared) : IClassFixture<SharedServer>
 {

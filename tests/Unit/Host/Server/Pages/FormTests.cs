@@ -1,15 +1,13 @@
 using System.Net;
 using Masterplan.Activities.Lifecycle.Planning;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Bootstrap;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Plans;
-using Masterplan.Host.Pages.Forms;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Plans;
+using Masterplan.Server.Pages.Forms;
 using Microsoft.AspNetCore.Http;
 
-namespace Masterplan.Host.Tests.Pages;
+namespace Masterplan.Host.Tests.Server.Pages;
 
 public sealed class FormTests
 {
@@ -69,9 +67,8 @@ public sealed class FormTests
             Warnings = ["A warning."],
             Steps = [new(null, PlannedStep.Change, "api", "Labelling"), new("demo-worker-1", PlannedStep.Delete, "api", "Deleting")],
         };
-        var plan = new OperationPlan(Operation.Of<BootstrapOperation>(), RunInput.Of("demo"), ["An effect."]);
 
-        var groups = new PlanView(new("demo", "Bootstrap cluster"), new(FormCollection.Empty, isConfirmed: false), plan, preview).Table.Groups;
+        var groups = new PlanView(new("demo", "Bootstrap cluster"), new(FormCollection.Empty, isConfirmed: false), ["An effect."], preview).Table.Groups;
 
         groups.Select(group => group.Title).ShouldBe(["Losses", "Warnings", "Changes"]);
         groups[0].Sentences.ShouldBe(["The disk of demo-worker-1.", "A pod."]);

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Tests;
+using Masterplan.Tests.Support;
 
-namespace Masterplan.Host.Tests.Pages;
+namespace Masterplan.Host.Tests.Server.Pages;
 
 public sealed partial class MarkupTests
 {

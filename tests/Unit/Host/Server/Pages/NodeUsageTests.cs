@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using k8s.Models;
-using Masterplan.Host.Pages.Clusters;
+using Masterplan.Server.Pages.Clusters;
 
-namespace Masterplan.Host.Tests.Pages;
+namespace Masterplan.Host.Tests.Server.Pages;
 
 public sealed class NodeUsageTests
 {

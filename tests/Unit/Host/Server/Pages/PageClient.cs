@@ -1,9 +1,9 @@
 using System.Net;
 using System.Text.RegularExpressions;
-using Masterplan.Host.Access;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
 
-namespace Masterplan.Host.Tests.Pages;
+namespace Masterplan.Host.Tests.Server.Pages;
 
 internal static partial class PageClient
 {

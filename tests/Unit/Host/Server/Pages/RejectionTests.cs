@@ -1,15 +1,15 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Approvals;
-using Masterplan.Host.Clusters.Status;
-using Masterplan.Host.Tests.Api;
+using Masterplan.Host.Tests.Server.Api;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Approvals;
+using Masterplan.Operations.Monitoring.Status;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Host.Tests.Pages;
+namespace Masterplan.Host.Tests.Server.Pages;
 
 [Trait("Length", "long")]
 public sealed class RejectionTests

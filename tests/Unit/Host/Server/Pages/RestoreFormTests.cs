@@ -1,11 +1,11 @@
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Backups;
-using Masterplan.Host.Clusters.Operations;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Backups;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Host.Tests.Pages;
+namespace Masterplan.Host.Tests.Server.Pages;
 
 public sealed class RestoreFormTests
 {

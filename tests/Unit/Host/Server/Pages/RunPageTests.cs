@@ -1,15 +1,16 @@
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Elsa.Runs;
-using Masterplan.Host.Pages.Runs;
+using Masterplan.Host.Tests.Operations.Access;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Runs;
+using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
+using Masterplan.Server.Pages.Runs;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Host.Tests.Pages;
+namespace Masterplan.Host.Tests.Server.Pages;
 
 public sealed class RunPageTests(SharedServer shared) : IClassFixture<SharedServer>
 {
@@ -167,7 +168,7 @@ public sealed class RunPageTests(SharedServer shared) : IClassFixture<SharedServ
             """;
         await Server.Services.GetRequiredService<IWorkflowDefinitions>().ImportAsync(Loop, Token);
 
-        var run = await Server.Services.GetRequiredService<FirstExecution>().StartAsync(new("waiting-loop"), Token, TestServer.Guard);
+        var run = await RunUntilAtRestAsync("waiting-loop");
 
         (await Server.PageAsync($"/runs/{run}")).Text().ShouldMatch(@"Waits until \d{4}-.* Each node running");
     }
@@ -175,7 +176,15 @@ public sealed class RunPageTests(SharedServer shared) : IClassFixture<SharedServ
     private async Task<string> BranchAsync()
     {
         await Server.Services.GetRequiredService<IWorkflowDefinitions>().ImportAsync(Branching, Token);
-        return await Server.Services.GetRequiredService<FirstExecution>().StartAsync(new("branching"), Token, TestServer.Guard);
+        return await RunUntilAtRestAsync("branching");
+    }
+
+    private async Task<string> RunUntilAtRestAsync(string workflow)
+    {
+        var run = await Server.Services.GetRequiredService<IWorkflowRuntime>().StartAsync(new(workflow), Token);
+        var instances = Server.Services.GetRequiredService<IWorkflowInstances>();
+        await TwoClusters.UntilAsync(async () => await instances.GetAsync(run, Token) is { FinishedAt: not null } or { SubStatus: WorkflowSubStatus.Suspended });
+        return run;
     }
 
     private async Task<string> SuspendAsync(string cluster)

@@ -1,8 +1,8 @@
 using System.Net;
-using Masterplan.Host.Access;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
 
-namespace Masterplan.Host.Tests.Pages;
+namespace Masterplan.Host.Tests.Server.Pages;
 
 /// <summary>These tests are built without Studio's package.</summary>
 public sealed class StudioPagesTests(SharedServer shared) : IClassFixture<SharedServer>

@@ -3,6 +3,7 @@ using System.Web;
 using System.Xml.Linq;
 using CsCheck;
 using Masterplan.Runtime.Activities.Http;
+using Masterplan.Tests.Support;
 
 namespace Masterplan.Runtime.Tests.Activities.Http;
 

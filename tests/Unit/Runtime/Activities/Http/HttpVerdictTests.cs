@@ -48,16 +48,16 @@ public sealed class HttpVerdictTests
     }
 
     [Fact]
-    public async Task Skip_takes_the_way_of_success()
+    public async Task Skip_never_takes_the_port_of_a_status_code()
     {
         await using var peer = await AnsweringAsync(503);
         await using var runtime = await TestRuntime.StartAsync();
         var run = await runtime.RunAsync(Sends("Flow", peer, "200"));
 
-        await runtime.Runtime.SkipAsync(run.Id, cancellationToken: Token);
+        var refusal = await Should.ThrowAsync<RunStateException>(() => runtime.Runtime.SkipAsync(run.Id, cancellationToken: Token));
 
-        (await runtime.WaitAsync(run.Id)).SubStatus.ShouldBe(WorkflowSubStatus.Finished);
-        runtime.Lines.ShouldBe(["next"]);
+        refusal.Message.ShouldContain("Only its own result can take the port '200'");
+        runtime.Lines.ShouldBeEmpty();
     }
 
     private static Task<WebPeer> AnsweringAsync(int status) => WebPeer.StartAsync((context, _) =>

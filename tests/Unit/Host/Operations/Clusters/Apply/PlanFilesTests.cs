@@ -1,8 +1,8 @@
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Apply;
+using Masterplan.Operations.Clusters.Apply;
 using Microsoft.AspNetCore.DataProtection;
 
-namespace Masterplan.Host.Tests.Clusters.Apply;
+namespace Masterplan.Host.Tests.Operations.Clusters.Apply;
 
 public sealed class PlanFilesTests
 {

@@ -1,9 +1,9 @@
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Bootstrap;
-using Masterplan.Host.Clusters.Doctor;
+using Masterplan.Operations.Clusters.Bootstrap;
+using Masterplan.Operations.Monitoring.Doctor;
 
-namespace Masterplan.Host.Tests.Clusters.Bootstrap;
+namespace Masterplan.Host.Tests.Operations.Clusters.Bootstrap;
 
 public sealed class FirstSpecTests
 {

@@ -1,11 +1,11 @@
 using Masterplan.Activities.Selftest;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Clusters.Bootstrap;
-using Masterplan.Host.Clusters.Selftest;
 using Masterplan.Host.Commands;
+using Masterplan.Operations.Clusters.Bootstrap;
+using Masterplan.Operations.Clusters.Selftest;
 
-namespace Masterplan.Host.Tests.Clusters;
+namespace Masterplan.Host.Tests.Operations.Clusters.Selftest;
 
 public sealed class SelftestRequestTests
 {

@@ -1,11 +1,11 @@
 using System.Text.Json;
 using Masterplan.Activities.Specs;
-using Masterplan.Activities.Tests;
 using Masterplan.Exoscale.Http;
 using Masterplan.Exoscale.Iam;
-using Masterplan.Host.Clusters.Doctor;
+using Masterplan.Operations.Monitoring.Doctor;
+using Masterplan.Tests.Support;
 
-namespace Masterplan.Host.Tests.Clusters.Doctor;
+namespace Masterplan.Host.Tests.Operations.Monitoring.Doctor;
 
 public sealed class KeyPolicyTests
 {
@@ -43,7 +43,11 @@ public sealed class KeyPolicyTests
 
         needed.ShouldAllBe(one => KeyPolicy.Allows(policy, one.Service, one.Operation) == true);
         text.Split('\'').Where((_, index) => index % 2 == 1).Except(needed.Select(one => one.Operation))
-            .ShouldBe(["list-zones", "get-operation", "get-console-proxy-url", "get-iam-organization-policy", "get-api-key"]);
+            .ShouldBe(
+            [
+                "list-zones", "get-operation", "get-console-proxy-url", "get-block-storage-volume", "get-block-storage-snapshot",
+                "get-iam-organization-policy", "get-api-key",
+            ]);
     }
 
     private static bool? Judge(string rules, string operation)

@@ -1,7 +1,7 @@
 using System.Net;
-using Masterplan.Host.Clusters.Doctor;
+using Masterplan.Operations.Monitoring.Doctor;
 
-namespace Masterplan.Host.Tests.Clusters.Doctor;
+namespace Masterplan.Host.Tests.Operations.Monitoring.Doctor;
 
 public sealed class ProxyCheckTests
 {

@@ -1,6 +1,6 @@
-using Masterplan.Host.Clusters.Nodes;
+using Masterplan.Operations.Monitoring.Nodes;
 
-namespace Masterplan.Host.Tests.Clusters.Nodes;
+namespace Masterplan.Host.Tests.Operations.Monitoring.Nodes;
 
 public sealed class LogReaderTests
 {

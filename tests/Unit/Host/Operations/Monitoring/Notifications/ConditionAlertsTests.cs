@@ -1,8 +1,8 @@
 using Masterplan.Activities.Health.Findings;
-using Masterplan.Host.Clusters.Notifications;
-using Masterplan.Host.Clusters.Status;
+using Masterplan.Operations.Monitoring.Notifications;
+using Masterplan.Operations.Monitoring.Status;
 
-namespace Masterplan.Host.Tests.Clusters.Notifications;
+namespace Masterplan.Host.Tests.Operations.Monitoring.Notifications;
 
 public sealed class ConditionAlertsTests
 {

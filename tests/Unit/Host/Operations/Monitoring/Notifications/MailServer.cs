@@ -8,7 +8,7 @@ using SmtpServer.Authentication;
 using SmtpServer.Protocol;
 using SmtpServer.Storage;
 
-namespace Masterplan.Host.Tests.Clusters.Notifications;
+namespace Masterplan.Host.Tests.Operations.Monitoring.Notifications;
 
 /// <summary>An SMTP server on loopback that wants a login.</summary>
 internal sealed class MailServer : MessageStore, IAsyncDisposable

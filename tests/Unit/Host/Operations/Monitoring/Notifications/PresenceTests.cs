@@ -1,7 +1,7 @@
-using Masterplan.Host.Clusters.Notifications;
+using Masterplan.Operations.Monitoring.Notifications;
 using Masterplan.Runtime.Authoring;
 
-namespace Masterplan.Host.Tests.Clusters;
+namespace Masterplan.Host.Tests.Operations.Monitoring.Notifications;
 
 public sealed class PresenceTests
 {

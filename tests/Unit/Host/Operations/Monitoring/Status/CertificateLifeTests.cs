@@ -1,6 +1,6 @@
-using Masterplan.Host.Clusters.Status;
+using Masterplan.Operations.Monitoring.Status;
 
-namespace Masterplan.Host.Tests.Clusters.Status;
+namespace Masterplan.Host.Tests.Operations.Monitoring.Status;
 
 public sealed class CertificateLifeTests
 {

@@ -1,9 +1,9 @@
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Clusters.Runs;
-using Masterplan.Host.Clusters.Status;
+using Masterplan.Operations.Monitoring.Status;
+using Masterplan.Operations.Runs;
 
-namespace Masterplan.Host.Tests.Clusters.Status;
+namespace Masterplan.Host.Tests.Operations.Monitoring.Status;
 
 public sealed class HealthVerdictTests
 {

@@ -7,15 +7,15 @@ using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Support;
 using Masterplan.Host.Tests.Web;
-using Masterplan.Rehearsals.Harness;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Monitoring.Support;
 using Masterplan.Runtime.Runs;
+using Masterplan.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
-namespace Masterplan.Host.Tests.Clusters.Support;
+namespace Masterplan.Host.Tests.Operations.Monitoring.Support;
 
 public sealed class SupportBundleTests
 {

@@ -1,15 +1,15 @@
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Claims;
+using Masterplan.Host.Tests.Operations.Access;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Runs.Reservations;
 using Masterplan.Runtime.Definitions;
-using Masterplan.Runtime.Execution;
 using Masterplan.Runtime.Runs;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Masterplan.Host.Tests.Clusters.Claims;
+namespace Masterplan.Host.Tests.Operations.Runs.Reservations;
 
 public sealed class ActiveRunsTests
 {
@@ -60,10 +60,10 @@ public sealed class ActiveRunsTests
     private static async Task<string> StartWaitingAsync(TestServer server, string workflow)
     {
         await server.Services.GetRequiredService<IWorkflowDefinitions>().ImportAsync(Waiting.Replace("NAME", workflow), Token);
-        using var events = server.Services.GetRequiredService<IRunEvents>().Subscribe();
         var request = new StartRequest(workflow) { CorrelationId = "demo", Input = { ["Cluster"] = "demo" } };
         var run = await server.Services.GetRequiredService<IWorkflowRuntime>().StartAsync(request, Token);
-        await events.ReadAllAsync(Token).FirstAsync(happened => happened.InstanceId == run && happened.ActivityId == "go", Token);
+        var instances = server.Services.GetRequiredService<IWorkflowInstances>();
+        await TwoClusters.UntilAsync(async () => (await instances.BookmarksAsync(run, Token)).Count > 0);
         return run;
     }
 

@@ -1,10 +1,10 @@
-using Masterplan.Activities.Claims;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Autoscaling;
-using Masterplan.Host.Clusters.Operations;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Autoscaling;
 
-namespace Masterplan.Host.Tests.Clusters.Claims;
+namespace Masterplan.Host.Tests.Operations.Runs.Reservations;
 
 public sealed class ArbiterTests
 {
@@ -203,7 +203,7 @@ public sealed class ArbiterTests
     [InlineData("certificate-renewal", 0)]
     [InlineData("master-replace", 0)]
     [InlineData("cluster-rollback", 1)]
-    public void A_halted_removal_of_masters_blocks_only_after_it_has_claimed_them(string starting, int cancels)
+    public void A_halted_removal_of_masters_blocks_only_after_it_has_reserved_them(string starting, int cancels)
     {
         var before = Of(Run("1", "master-remove", RunPace.Halted, []));
         var after = new ClusterWork(before with { ControlPlane = "1" });

@@ -1,13 +1,13 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Host.Tests.Clusters.Claims;
+namespace Masterplan.Host.Tests.Operations.Runs.Reservations;
 
 public sealed class ClusterLocksTests
 {

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 
-namespace Masterplan.Host.Tests.Clusters.Webhooks;
+namespace Masterplan.Host.Tests.Operations.Runs.Webhooks;
 
 /// <summary>A notice as it came.</summary>
 /// <param name="Key">Its header Idempotency-Key.</param>

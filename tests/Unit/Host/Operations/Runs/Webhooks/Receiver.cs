@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
-namespace Masterplan.Host.Tests.Clusters.Webhooks;
+namespace Masterplan.Host.Tests.Operations.Runs.Webhooks;
 
 /// <summary>Takes notices on a loopback port of its own, and answers as the test says.</summary>
 internal sealed class Receiver : IAsyncDisposable

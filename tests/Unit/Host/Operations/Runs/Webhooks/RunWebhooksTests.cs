@@ -1,15 +1,15 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Clusters.Webhooks;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Runs.Webhooks;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Runs;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Host.Tests.Clusters.Webhooks;
+namespace Masterplan.Host.Tests.Operations.Runs.Webhooks;
 
 public sealed class RunWebhooksTests : IAsyncLifetime
 {

@@ -1,6 +1,6 @@
-using Masterplan.Host.Clusters.Webhooks;
+using Masterplan.Operations.Runs.Webhooks;
 
-namespace Masterplan.Host.Tests.Clusters.Webhooks;
+namespace Masterplan.Host.Tests.Operations.Runs.Webhooks;
 
 public sealed class WebhookAddressTests
 {

@@ -1,9 +1,8 @@
 using System.Text.Json.Nodes;
-using Masterplan.Host.Elsa.Definitions;
-using Masterplan.Host.Elsa.Definitions.Shipped;
-using static Masterplan.Host.Tests.Api.EndpointFlow;
+using Masterplan.Operations.Workflows;
+using static Masterplan.Host.Tests.Server.Api.EndpointFlow;
 
-namespace Masterplan.Host.Tests.Elsa.Definitions;
+namespace Masterplan.Host.Tests.Server.Elsa.Definitions;
 
 public sealed class OperationChecksTests
 {

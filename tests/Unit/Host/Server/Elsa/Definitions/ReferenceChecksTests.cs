@@ -1,10 +1,10 @@
 using System.Text.Json.Nodes;
-using Masterplan.Host.Elsa.Definitions;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Server.Elsa.Definitions;
 using Microsoft.Extensions.DependencyInjection;
-using static Masterplan.Host.Tests.Api.EndpointFlow;
+using static Masterplan.Host.Tests.Server.Api.EndpointFlow;
 
-namespace Masterplan.Host.Tests.Elsa.Definitions;
+namespace Masterplan.Host.Tests.Server.Elsa.Definitions;
 
 public sealed class ReferenceChecksTests(SharedServer shared) : IClassFixture<SharedServer>
 {
@@ -15,7 +15,10 @@ public sealed class ReferenceChecksTests(SharedServer shared) : IClassFixture<Sh
     [InlineData("Elsa.WriteHttpResponse", "content", "${secret:a}", "no secret is sent")]
     [InlineData("Masterplan.Notify", "subject", "${input:Text}", null)]
     [InlineData("Masterplan.Notify", "subject", "${secret:a}", "people would see")]
-    [InlineData("Elsa.SetName", "value", "${input:Text}", "takes no references")]
+    [InlineData("Elsa.SetName", "value", "${input:Text}", null)]
+    [InlineData("Masterplan.DrainNode", "node", "${input:Txt}", "declares no input 'Txt'")]
+    [InlineData("Masterplan.DrainNode", "node", "${secret:a}", "people would see")]
+    [InlineData("Elsa.HttpEndpoint", "path", "${input:Text}", "takes no references")]
     [InlineData("Elsa.RunJavaScript", "script", "`${input.Text}`", null)]
     public void Publishing_warns_of_a_reference_that_would_get_no_value(string type, string input, string text, string? warning)
     {

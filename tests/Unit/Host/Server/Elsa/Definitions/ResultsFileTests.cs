@@ -2,13 +2,12 @@ using System.Text;
 using System.Text.Json.Nodes;
 using CsCheck;
 using Masterplan.Activities.Steps;
-using Masterplan.Activities.Tests;
-using Masterplan.Host.Clusters.Runbooks;
-using Masterplan.Host.Elsa.Definitions.Files;
-using Masterplan.Host.Setup;
-using Masterplan.Runtime.Tests;
+using Masterplan.Operations.Clusters.Runbooks;
+using Masterplan.Operations.Setup;
+using Masterplan.Server.Elsa.Definitions.Files;
+using Masterplan.Tests.Support;
 
-namespace Masterplan.Host.Tests.Elsa.Definitions;
+namespace Masterplan.Host.Tests.Server.Elsa.Definitions;
 
 public sealed class ResultsFileTests
 {

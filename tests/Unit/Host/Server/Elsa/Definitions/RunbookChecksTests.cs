@@ -3,7 +3,7 @@ using Masterplan.Host.Tests.Web;
 using Masterplan.Runtime.Definitions;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Host.Tests.Elsa.Definitions;
+namespace Masterplan.Host.Tests.Server.Elsa.Definitions;
 
 public sealed class RunbookChecksTests(SharedServer shared) : IClassFixture<SharedServer>
 {
@@ -11,7 +11,6 @@ public sealed class RunbookChecksTests(SharedServer shared) : IClassFixture<Shar
     [InlineData("ListNodes", "nodes", "worker-1", "no input 'nodes'")]
     [InlineData("ListNodes", "role", "workers", "one of worker, master, any")]
     [InlineData("ListNodes", "deadline", "300", "has no unit")]
-    [InlineData("ListNodes", "cluster", "${input:Text}", "takes no reference")]
     [InlineData("ForEachNode", "role", "worker", "body is empty")]
     [InlineData("RunCommand", "command", "echo \"${input:Nope}\"", "no input 'Nope'")]
     [InlineData("RunCommand", "command", "echo \"${secrets:db}\"", "misspelt")]

@@ -1,10 +1,10 @@
 using System.Text.Json.Nodes;
-using Masterplan.Host.Access;
-using Masterplan.Host.Elsa.Definitions;
 using Masterplan.Host.Tests.Web;
-using static Masterplan.Host.Tests.Api.EndpointFlow;
+using Masterplan.Operations.Access;
+using Masterplan.Server.Elsa.Definitions;
+using static Masterplan.Host.Tests.Server.Api.EndpointFlow;
 
-namespace Masterplan.Host.Tests.Elsa.Definitions;
+namespace Masterplan.Host.Tests.Server.Elsa.Definitions;
 
 public sealed class StepNamesTests(SharedServer shared) : IClassFixture<SharedServer>
 {

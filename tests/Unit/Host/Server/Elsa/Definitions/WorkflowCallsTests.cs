@@ -1,14 +1,13 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using Masterplan.Host.Access;
-using Masterplan.Host.Elsa.Definitions;
-using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Runs;
 using Microsoft.Extensions.DependencyInjection;
-using static Masterplan.Host.Tests.Api.EndpointFlow;
+using static Masterplan.Host.Tests.Server.Api.EndpointFlow;
 
-namespace Masterplan.Host.Tests.Elsa.Definitions;
+namespace Masterplan.Host.Tests.Server.Elsa.Definitions;
 
 public sealed class WorkflowCallsTests
 {

@@ -1,11 +1,11 @@
 using System.Net;
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Tests;
-using Masterplan.Host.Clusters.Operations;
-using Masterplan.Host.Pages.Manual;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Catalog;
+using Masterplan.Server.Pages.Manual;
+using Masterplan.Tests.Support;
 
-namespace Masterplan.Host.Tests.Pages.Manual;
+namespace Masterplan.Host.Tests.Server.Pages.Manual;
 
 public sealed partial class ManualTests
 {

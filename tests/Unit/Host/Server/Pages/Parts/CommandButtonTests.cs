@@ -1,6 +1,6 @@
-using Masterplan.Host.Pages.Parts;
+using Masterplan.Server.Pages.Parts;
 
-namespace Masterplan.Host.Tests.Pages.Parts;
+namespace Masterplan.Host.Tests.Server.Pages.Parts;
 
 public sealed class CommandButtonTests
 {

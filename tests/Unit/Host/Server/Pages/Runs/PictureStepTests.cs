@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
-using Masterplan.Host.Pages.Parts;
-using Masterplan.Host.Pages.Runs;
+using Masterplan.Server.Pages.Parts;
+using Masterplan.Server.Pages.Runs;
 
-namespace Masterplan.Host.Tests.Pages.Runs;
+namespace Masterplan.Host.Tests.Server.Pages.Runs;
 
 public sealed class PictureStepTests
 {

@@ -1,14 +1,14 @@
 using System.Net;
 using Masterplan.Activities.Records;
-using Masterplan.Host.Access;
-using Masterplan.Host.Api;
-using Masterplan.Host.Tests.Api;
+using Masterplan.Host.Tests.Server.Api;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
+using Masterplan.Server.Api;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Host.Tests.Pages.Schedules;
+namespace Masterplan.Host.Tests.Server.Pages.Schedules;
 
 public sealed class RunNowTests(BuiltCluster built) : IClassFixture<BuiltCluster>
 {

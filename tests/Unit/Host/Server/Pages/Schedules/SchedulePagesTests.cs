@@ -1,11 +1,11 @@
 using System.Net;
-using Masterplan.Host.Access;
-using Masterplan.Host.Clusters.Schedules;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Schedules;
 using Masterplan.Runtime.Definitions;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Host.Tests.Pages.Schedules;
+namespace Masterplan.Host.Tests.Server.Pages.Schedules;
 
 public sealed class SchedulePagesTests
 {

@@ -1,9 +1,9 @@
 using Masterplan.Activities.Specs;
-using Masterplan.Host.Clusters.Schedules;
-using Masterplan.Host.Pages.Parts;
-using Masterplan.Host.Pages.Timeline;
+using Masterplan.Operations.Schedules;
+using Masterplan.Server.Pages.Parts;
+using Masterplan.Server.Pages.Timeline;
 
-namespace Masterplan.Host.Tests.Pages.Timeline;
+namespace Masterplan.Host.Tests.Server.Pages.Timeline;
 
 public sealed class OutlookTests
 {

@@ -1,8 +1,8 @@
-using Masterplan.Activities.Tests;
 using Masterplan.Runtime.Store;
 using Masterplan.Runtime.Store.Engines.Postgres;
 using Masterplan.Runtime.Tests.Hosts;
 using Masterplan.Services;
+using Masterplan.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 

@@ -1,6 +1,7 @@
 using CsCheck;
 using Masterplan.Runtime.Store;
 using Masterplan.Runtime.Store.Engines.Postgres;
+using Masterplan.Tests.Support;
 using Npgsql;
 
 namespace Masterplan.Runtime.Tests.Store.Engines.Postgres;
@@ -41,6 +42,33 @@ public sealed class PostgresSettingTests
             .ShouldBe(Pairs(new("Host=db;Port=6;SSL Mode=VerifyFull")));
         PostgresSetting.Read("Host=db", null, variables.GetValueOrDefault).ShouldBe("Host=db");
     }
+
+    [Theory]
+    [InlineData("postgres://db", "system", false)]
+    [InlineData("Host=db;SSL Mode=VerifyFull", "system", false)]
+    [InlineData("postgres://db?sslrootcert=system", "/other/ca.pem", false)]
+    [InlineData("postgres://db?sslrootcert=system", null, true)]
+    public void No_other_file_replaces_the_authorities_of_the_system(string setting, string? variable, bool hasFileAtHome)
+    {
+        var home = Directory.CreateTempSubdirectory("home-");
+        var bundle = Path.Combine(home.FullName, "bundle.pem");
+        File.WriteAllText(bundle, "");
+        if (hasFileAtHome)
+            File.WriteAllText(Path.Combine(home.CreateSubdirectory(".postgresql").FullName, "root.crt"), "");
+        var variables = new Dictionary<string, string?> { ["HOME"] = home.FullName, ["SSL_CERT_FILE"] = bundle, ["PGSSLROOTCERT"] = variable };
+
+        var read = new NpgsqlConnectionStringBuilder(PostgresSetting.Read(setting, null, variables.GetValueOrDefault));
+
+        home.Delete(recursive: true);
+        (read.SslMode, read.RootCertificate).ShouldBe((SslMode.VerifyFull, bundle));
+    }
+
+    [Theory]
+    [InlineData("postgres://db", GssEncryptionMode.Disable)]
+    [InlineData("postgres://db?gssencmode=prefer", GssEncryptionMode.Prefer)]
+    [InlineData("Host=db;GSS Encryption Mode=Require", GssEncryptionMode.Require)]
+    public void Kerberos_encrypts_only_on_request(string setting, GssEncryptionMode mode) =>
+        PostgresConnection.Of(setting).GssEncryptionMode.ShouldBe(mode);
 
     [Theory]
     [InlineData("jdbc:postgresql://db/d", "must begin with postgres://")]

@@ -1,14 +1,14 @@
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Elsa.Definitions;
-using Masterplan.Host.Elsa.Definitions.Files;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
+using Masterplan.Server.Elsa.Definitions;
+using Masterplan.Server.Elsa.Definitions.Files;
 using Microsoft.Extensions.DependencyInjection;
-using static Masterplan.Host.Tests.Api.EndpointFlow;
+using static Masterplan.Host.Tests.Server.Api.EndpointFlow;
 
-namespace Masterplan.Host.Tests.Elsa.Definitions.Files;
+namespace Masterplan.Host.Tests.Server.Elsa.Definitions.Files;
 
 /// <summary>Each test begins by pruning the workflows of the others.</summary>
 public sealed class PruneTests(SharedServer shared) : IClassFixture<SharedServer>, IAsyncLifetime

@@ -1,16 +1,17 @@
 using System.Text.Json.Nodes;
 using CsCheck;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Elsa.Definitions;
-using Masterplan.Host.Elsa.Definitions.Files;
-using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Definitions;
-using Masterplan.Runtime.Tests;
+using Masterplan.Server.Elsa.Definitions;
+using Masterplan.Server.Elsa.Definitions.Files;
+using Masterplan.Server.Elsa.Definitions.Shipped;
+using Masterplan.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
-using static Masterplan.Host.Tests.Api.EndpointFlow;
+using static Masterplan.Host.Tests.Server.Api.EndpointFlow;
 
-namespace Masterplan.Host.Tests.Elsa.Definitions.Files;
+namespace Masterplan.Host.Tests.Server.Elsa.Definitions.Files;
 
 public sealed class WorkflowSyncTests(SharedServer shared) : IClassFixture<SharedServer>
 {

@@ -1,13 +1,14 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Tests;
-using Masterplan.Host.Access;
-using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Access;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Server.Elsa.Definitions.Shipped;
+using Masterplan.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Host.Tests.Elsa.Definitions.Shipped;
+namespace Masterplan.Host.Tests.Server.Elsa.Definitions.Shipped;
 
 /// <summary>Databases in which a release without marks has published its workflows.</summary>
 public sealed class EarlierReleasesTests : IAsyncLifetime
@@ -129,7 +130,7 @@ public sealed class EarlierReleasesTests : IAsyncLifetime
     }
 
     private static IReadOnlyList<ShippedWorkflow> Released(string release) =>
-        Release.ReadFolder(Repository.PathOf("tests", "ReleasedWorkflows", release));
+        Release.ReadFolder(Repository.PathOf("tests", "Released", "Workflows", release));
 
     private async Task<JsonObject> EditAsync(string release, string id)
     {

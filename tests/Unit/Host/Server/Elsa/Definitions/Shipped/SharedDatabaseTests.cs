@@ -1,13 +1,14 @@
-using Masterplan.Host.Elsa.Definitions.Shipped;
-using Masterplan.Host.Tests.Exports;
+using Masterplan.Host.Tests.Server.Exports;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Server.Elsa.Definitions.Shipped;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Host.Tests.Elsa.Definitions.Shipped;
+namespace Masterplan.Host.Tests.Server.Elsa.Definitions.Shipped;
 
 [Trait("Needs", "system")]
-public sealed class SharedDatabaseTests(Server postgres) : IClassFixture<Server>
+public sealed class SharedDatabaseTests(DatabaseServer postgres) : IClassFixture<DatabaseServer>
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 

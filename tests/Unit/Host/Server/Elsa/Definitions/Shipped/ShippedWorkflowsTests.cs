@@ -1,12 +1,12 @@
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Steps;
-using Masterplan.Host.Elsa.Definitions;
-using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Server.Elsa.Definitions.Shipped;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Host.Tests.Elsa.Definitions.Shipped;
+namespace Masterplan.Host.Tests.Server.Elsa.Definitions.Shipped;
 
 /// <summary>Each test has a workflow of its own, whose versions differ in their description.</summary>
 public sealed class ShippedWorkflowsTests(SharedServer shared) : IClassFixture<SharedServer>

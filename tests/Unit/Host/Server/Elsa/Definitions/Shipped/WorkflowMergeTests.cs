@@ -1,14 +1,15 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Tests;
-using Masterplan.Host.Elsa.Definitions;
-using Masterplan.Host.Elsa.Definitions.Files;
-using Masterplan.Host.Elsa.Definitions.Shipped;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Server.Elsa.Definitions;
+using Masterplan.Server.Elsa.Definitions.Files;
+using Masterplan.Server.Elsa.Definitions.Shipped;
+using Masterplan.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Host.Tests.Elsa.Definitions.Shipped;
+namespace Masterplan.Host.Tests.Server.Elsa.Definitions.Shipped;
 
 public sealed class WorkflowMergeTests(SharedServer shared) : IClassFixture<SharedServer>
 {
@@ -89,9 +90,10 @@ public sealed class WorkflowMergeTests(SharedServer shared) : IClassFixture<Shar
     [InlineData("4d4f975d")]
     [InlineData("daf683ad")]
     [InlineData("5ae7fb0b")]
+    [InlineData("f4f63ef7")]
     public void A_released_workflow_keeps_a_setting_and_a_new_step_and_nothing_that_Studio_has_added(string release)
     {
-        foreach (var old in Release.ReadFolder(Repository.PathOf("tests", "ReleasedWorkflows", release)))
+        foreach (var old in Release.ReadFolder(Repository.PathOf("tests", "Released", "Workflows", release)))
         {
             if (Release.OfProgram().Find(old.Id) is not { } shipped)
                 continue;

@@ -8,7 +8,7 @@ metadata:
     component: haproxy
     tier: node
   # The kubelet restarts this pod only if its uid changes.
-  uid: "b552ae9ec37a5c395e68b0d3ff74578c"
+  uid: "324e3b5aa3477c4254896ba56b388075"
 spec:
   hostNetwork: true
   priorityClassName: system-node-critical
@@ -22,7 +22,7 @@ spec:
       type: RuntimeDefault
   containers:
   - name: haproxy
-    image: docker.io/library/haproxy:3.2.26-alpine
+    image: docker.io/library/haproxy:3.2.27-alpine
     imagePullPolicy: IfNotPresent
     command:
     - haproxy

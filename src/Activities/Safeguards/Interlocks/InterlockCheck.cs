@@ -1,0 +1,155 @@
+using Masterplan.Activities.Drains;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+
+namespace Masterplan.Activities.Interlocks;
+
+/// <summary>Classifies a change, reads the facts, asks <see cref="Interlock.Decide"/>, and follows its ruling.</summary>
+internal sealed class InterlockCheck(Func<Stakes, Facts, LossConsent, Ruling> decide) : IInterlock
+{
+    public async Task PassAsync(ClusterScope scope, IEnumerable<Change> changes)
+    {
+        var stakesByNode = new Dictionary<string, Stakes>(StringComparer.Ordinal);
+        foreach (var change in changes)
+        {
+            var stakes = Classify(scope, change);
+            if (stakes == Stakes.None)
+                continue;
+
+            var node = change.Data.Node ?? throw Refusal(change);
+            stakesByNode[node] = stakesByNode.GetValueOrDefault(node) | stakes;
+        }
+
+        foreach (var (node, stakes) in stakesByNode)
+            await PassAsync(scope, node, stakes);
+    }
+
+    public async Task<Progress> AskAsync(ClusterScope scope, string node, Stakes stakes)
+    {
+        // An earlier step of the plan may start an API server.
+        if (scope.Preview is not null)
+            stakes &= ~Stakes.ApiServer;
+
+        var facts = await new FactReader(scope, node, LossConsent.All).ReadAsync(stakes);
+        if (decide(stakes, facts, LossConsent.All) is Ruling.Wait wait)
+            return ProgressOf(wait);
+
+        return Progress.Done;
+    }
+
+    public async Task CheckSkewAsync(ClusterScope scope, string node, IEnumerable<string> programs, KubernetesVersion version)
+    {
+        var reader = new VersionReader(scope);
+        var recorded = await reader.ReadAsync();
+        var isRollback = scope.IsRollbackTo(version);
+        var faults = VersionSkew.Check(recorded, node, programs, version, isRollback);
+
+        // A part that is away must not block the repair of the others. Its own repair gives it a version.
+        foreach (var fault in faults)
+        {
+            if (fault.Other is null || await reader.RunsAsync(fault.Other) || await IsUnknownAsync())
+                throw new ConfigurationException($"Node '{node}' cannot get {version}", "", fault.Text);
+        }
+
+        // Without an API server, nobody knows which parts are away. Only a rollback may be the way to bring one back.
+        async Task<bool> IsUnknownAsync() => !isRollback && await scope.FindApiServerAsync() is null;
+    }
+
+    private static Stakes Classify(ClusterScope scope, Change change)
+    {
+        var stakes = ChangeStakes.Of(change.Data);
+        if (stakes is not null)
+            return stakes.Value;
+
+        // A user's activity describes its change as text. It may delete things of its own, such as a DNS record, but nothing of a node.
+        var isUsersText = change.Data.Kind == Subjects.Other;
+        var namesNode = ReleasedText.NamesIn(change.Data).Any(name => scope.Plan.FindNode(name) is not null);
+        if (isUsersText && !namesNode)
+            return Stakes.None;
+
+        throw Refusal(change);
+    }
+
+    private static ConfigurationException Refusal(Change change) => new(
+        $"The change \"{change.What}\"",
+        "",
+        "It was not made, because Masterplan cannot determine what it would stop or delete. "
+            + "Use one of Masterplan's own steps to stop or delete a part of a node.");
+
+    private async Task PassAsync(ClusterScope scope, string node, Stakes stakes)
+    {
+        var (facts, ruling) = await RuleAsync(scope, node, stakes);
+        if (ruling is Ruling.Wait { For: Stakes.Pods })
+        {
+            await DrainAgainAsync(scope, node);
+            (facts, ruling) = await RuleAsync(scope, node, stakes);
+        }
+
+        ThrowIfWaiting(scope, ruling);
+        if (ruling is Ruling.Keep keep)
+            throw StrandedWorkloads.Stop(scope, node, keep.Workloads);
+
+        AwaitedWorkloads.Note(scope, []);
+        if (ruling is Ruling.Ask ask)
+            await DataLoss.OfVolumes(node, ask.Losses).ConfirmAsync(scope);
+
+        // A warning about lost data must be stored before the data is gone.
+        var hasWarned = DiskData.Announce(scope.Context, facts.Losses.Value ?? []);
+        if (hasWarned)
+            throw NotYetException.Of(Progress.NotYet($"Node '{node}' is about to be deleted", TimeSpan.Zero));
+
+        var stopsControlPlane = (facts.AtStake(stakes) & Stakes.ControlPlane) != Stakes.None;
+        if (stopsControlPlane)
+            TakeStopLock(scope, stakes, facts);
+    }
+
+    private async Task<(Facts Facts, Ruling Ruling)> RuleAsync(ClusterScope scope, string node, Stakes stakes)
+    {
+        var otherMaster = StopLockOf(scope, node).FindRival(scope.Service<ReservationBook>(), scope.Cluster, scope.Clock.GetUtcNow());
+        var consent = stakes.HasFlag(Stakes.Disk) ? await LossConsent.OfAsync(scope) : LossConsent.None;
+        var facts = await new FactReader(scope, node, consent).ReadAsync(stakes) with { StoppingMaster = otherMaster };
+        return (facts, decide(stakes, facts, consent));
+    }
+
+    /// <summary>The turn's own drain is over, so no other step would drain the node.</summary>
+    private static async Task DrainAgainAsync(ClusterScope scope, string node)
+    {
+        scope.Context.SetProperty(IInterlock.IsNeededKey, false);
+        var drain = await TurnDrain.Of(scope, node)!.RepeatAsync();
+        if (!drain.IsDone)
+            throw NotYetException.Of(drain with { Cause = Causes.NotDrained });
+    }
+
+    /// <summary>A parallel step may have ordered a stop on another master while the facts were read.</summary>
+    private void TakeStopLock(ClusterScope scope, Stakes stakes, Facts facts)
+    {
+        scope.Context.SetProperty(StopLock.Property, true);
+        var stopLock = StopLockOf(scope, facts.Node);
+        if (stopLock.TryTake(scope.Service<ReservationBook>(), scope.Cluster, scope.Clock.GetUtcNow(), out var otherMaster))
+            return;
+
+        var ruling = decide(stakes & Stakes.ControlPlane, facts with { StoppingMaster = otherMaster }, LossConsent.All);
+        ThrowIfWaiting(scope, ruling);
+    }
+
+    private static void ThrowIfWaiting(ClusterScope scope, Ruling ruling)
+    {
+        scope.Context.SetProperty(IInterlock.IsNeededKey, ruling is Ruling.Wait);
+        if (ruling is Ruling.Wait wait)
+            throw NotYetException.Of(ProgressOf(wait));
+    }
+
+    private static Progress ProgressOf(Ruling.Wait wait)
+    {
+        var cause = wait.For == Stakes.Pods ? Causes.NotDrained : Causes.MasterAway;
+        return Progress.NotYet(wait.Reason) with { Cause = cause };
+    }
+
+    private static StopLock StopLockOf(ClusterScope scope, string node) =>
+        new(node, scope.Execution, scope.Clock.GetUtcNow() + scope.Tempo.ToReal(StopLock.Lease));
+}

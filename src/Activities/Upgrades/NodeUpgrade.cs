@@ -1,0 +1,94 @@
+using Masterplan.Activities.Drains;
+using Masterplan.Activities.Driver;
+using Masterplan.Activities.Interlocks;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
+
+namespace Masterplan.Activities.Upgrades;
+
+/// <summary>The parts of one attempt to bring a node to a version. Each part is safe to repeat.</summary>
+internal sealed class NodeUpgrade(ClusterScope scope, INode node, NodeConfiguration desired, KubernetesVersion version)
+{
+    private readonly NodeDriver _driver = new(scope, node, desired);
+    private readonly BrokenNodeRollback _rollback = new(scope, node.Name, version);
+
+    /// <summary>False if the node has the kubelet of this version already, and only its static pods may differ.</summary>
+    private bool IsKubeletDue { get; init; }
+
+    private bool IsRollback { get; init; }
+
+    public static async Task<NodeUpgrade> BeginAsync(ClusterScope scope, INode node, KubernetesVersion version)
+    {
+        var record = await scope.NodeAsync(node.Name);
+        var isKubeletDue = record.Version != version.ToString();
+        await scope.Interlock.CheckSkewAsync(scope, node.Name, ProgramsOf(scope, version), version);
+
+        // A version that cannot be downloaded must fail before the drain. An upgrade's own phase has prepared all nodes.
+        if (isKubeletDue && !scope.IsInPhase && !scope.IsRollbackTo(version))
+            await PrepareNodes.DownloadAsync(scope, node, version);
+
+        if (scope.Preview is null)
+            await OutdatedRecords.AdoptKeysAsync(scope, node);
+
+        var isRollback = await UpgradeJournal.NoteChangeAsync(scope, node.Name, version);
+
+        // etcd has a step of its own.
+        var configuration = await scope.ConfigurationAsync(node.Name, version);
+        var pods = configuration.StaticPods.Where(pod => pod.Name != StaticPods.Etcd).ToList();
+        return new(scope, node, configuration with { StaticPods = pods }, version) { IsKubeletDue = isKubeletDue, IsRollback = isRollback };
+    }
+
+    /// <summary>In a rollback, the control plane keeps its version until all nodes are back.</summary>
+    private static string[] ProgramsOf(ClusterScope scope, KubernetesVersion version)
+    {
+        string[] ofEveryNode = [RunningProgram.Kubelet, StaticPods.KubeProxy];
+        return scope.IsRollbackTo(version) ? ofEveryNode : [.. ofEveryNode, .. StaticPods.ControlPlane];
+    }
+
+    public Task<Progress> AskInterlockAsync() => _driver.AskInterlockAsync();
+
+    public Task<bool> IsRollbackOfBrokenNodeAsync() => _rollback.AppliesAsync(IsKubeletDue, IsRollback);
+
+    public Task<Progress> RollBackWithoutDrainAsync() => _rollback.AdvanceAsync(node, desired, IsKubeletDue);
+
+    /// <summary>Only a new kubelet needs a drain.</summary>
+    public async Task<Progress> DrainAsync()
+    {
+        if (!IsKubeletDue)
+            return Progress.Done;
+
+        if (scope.Preview is null)
+        {
+            var admission = await DrainAdmission.WaitAsync(scope, node.Name);
+            if (!admission.IsDone)
+                return admission;
+        }
+
+        return await _driver.DrainForUpgradeAsync();
+    }
+
+    /// <summary><see cref="NodeOrder"/> has the order: kube-proxy, the other static pods, and then the kubelet.</summary>
+    public Task<Progress> ReplaceStaticPodsAndKubeletAsync() => _driver.UpgradeAsync(version, IsKubeletDue);
+
+    public async Task<Progress> WaitUntilReadyAsync()
+    {
+        if (scope.Preview is not null)
+            return Progress.Done;
+
+        var api = await scope.FindApiServerAsync();
+        if (api is null)
+            return Progress.NotYet("No API server is ready");
+
+        var registered = await api.NodeAsync(node.Name, scope.CancellationToken);
+        var reported = registered?.KubeletVersion() ?? "nothing";
+        if (registered is not null && registered.IsReady() && reported == version.ToString())
+            return Progress.Done;
+
+        return Progress.NotYet($"The kubelet of '{node.Name}' reports {reported}, not yet {version} and Ready");
+    }
+}

@@ -1,0 +1,88 @@
+using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+
+namespace Masterplan.Activities.Records;
+
+/// <summary>A step that works on a known cluster, through a new <see cref="ClusterScope"/> for each attempt.</summary>
+public abstract class ClusterActivity : NamedClusterActivity
+{
+    private const string AreNeedsMetProperty = "AreNeedsMet";
+    private const string IsWorkDoneProperty = "IsWorkDone";
+
+    protected abstract Task<Progress> AttemptAsync(ClusterScope scope);
+
+    /// <summary>The name of the node on which the step works. Empty if it works on the whole cluster.</summary>
+    internal virtual string NodeIn(ClusterScope scope) => "";
+
+    /// <summary>Does this step's work as a part of another step. It must have no inputs, because the scope is the other step's.</summary>
+    internal async Task<Progress> WorkForAsync(ClusterScope scope)
+    {
+        if (scope.Preview is null)
+            return await AttemptAsync(scope);
+
+        await ((IPreviewed)this).PreviewAsync(scope);
+        return Progress.Done;
+    }
+
+    /// <summary>One attempt in a preview, for the test of a step that only waits.</summary>
+    internal Task LookAsync(ClusterScope scope) => scope.TryAsync(AttemptAsync);
+
+    protected sealed override async Task<Progress> AttemptAsync(
+        ActivityExecutionContext context, CancellationToken cancellationToken)
+    {
+        var scope = await EnterAsync(context, cancellationToken);
+        try
+        {
+            var progress = await AttemptWithNeedsAsync(scope);
+            if (!progress.IsDone)
+                return progress;
+
+            if (context.GetProperty<bool>(StopLock.Property))
+                StopLock.End(scope.Service<ReservationBook>(), scope.Cluster, scope.Execution);
+            if (this is IOnlyChanges && !scope.HasChanged)
+                return Progress.Skipped;
+
+            return progress;
+        }
+        catch (NotYetException reason) when (Freeze.Holds(context))
+        {
+            return Freeze.Wait(reason, context.Get(Deadline));
+        }
+    }
+
+    private async Task<Progress> AttemptWithNeedsAsync(ClusterScope scope)
+    {
+        var needs = NeedsAttribute.Of(GetType());
+        if (needs.Count == 0)
+            return await AttemptAsync(scope);
+
+        var prerequisites = scope.Service<IPrerequisites>();
+        var preparation = await OnceAsync(AreNeedsMetProperty, () => prerequisites.MeetAsync(scope, needs));
+        if (!preparation.IsDone)
+            return preparation;
+
+        var work = await OnceAsync(IsWorkDoneProperty, () => AttemptAsync(scope));
+        if (!work.IsDone)
+            return work;
+
+        var completion = await prerequisites.CompleteAsync(scope, needs);
+        if (!completion.IsDone)
+            return completion;
+
+        // A retry of a bad verdict has to do the work again.
+        scope.Context.SetProperty(IsWorkDoneProperty, false);
+        return work;
+
+        async Task<Progress> OnceAsync(string property, Func<Task<Progress>> part)
+        {
+            if (scope.Context.GetProperty<bool>(property))
+                return Progress.Done;
+
+            var progress = await part();
+            if (progress.IsDone)
+                scope.Context.SetProperty(property, true);
+            return progress;
+        }
+    }
+}

@@ -1,0 +1,77 @@
+namespace Masterplan.Activities.Scopes;
+
+/// <summary>One thing that a run gives up. People read its text, and their answer covers its ID.</summary>
+/// <param name="Kind">A plan lists the kinds of stored data first.</param>
+/// <param name="Key">Identifies the thing among those of its kind. It stays the same from the plan to the act.</param>
+/// <param name="Text">A sentence.</param>
+internal sealed record Loss(LossKind Kind, string Key, string Text)
+{
+    public string Id => $"{Kind}:{Key}";
+
+    /// <summary>The sentence by which a saved plan of 0.6.0 or earlier knows this loss.</summary>
+    public string Released { get => field ?? Text; init; }
+
+    /// <summary>For the temporary data of a replica: when its pod was created.</summary>
+    public DateTime? ScratchSince { get; init; }
+
+    public bool IsStoredData => Kind is LossKind.LocalData or LossKind.StoredObject;
+
+    /// <summary>The spec itself allows expired backups. Without its protection, a cluster loses nothing until a teardown asks.</summary>
+    public bool NeedsSecondPerson => Kind is not (LossKind.Remark or LossKind.ExpiredBackup or LossKind.Protection);
+
+    /// <summary>Up to 0.6.0, the start of a run accepted these without listing them.</summary>
+    public bool WasImplied => Kind
+        is LossKind.EtcdData or LossKind.Cluster or LossKind.Volume or LossKind.ClaimChanges or LossKind.BackupHistory;
+
+    public static Loss Remark(string text) => new(LossKind.Remark, "", text);
+
+    public static Loss Unknown(string text) => new(LossKind.Unknown, "", text);
+
+    public override string ToString() => Text;
+}
+
+/// <summary>IDs contain these names, and approvals and saved plans store the IDs.</summary>
+internal enum LossKind
+{
+    /// <summary>The changes since a backup, or all objects.</summary>
+    EtcdData,
+
+    /// <summary>The machines, addresses, keys and backups of a teardown.</summary>
+    Cluster,
+
+    /// <summary>A volume of block storage.</summary>
+    Volume,
+
+    /// <summary>The changes of a claim since a backup.</summary>
+    ClaimChanges,
+
+    /// <summary>The backups that a new spec keeps no longer.</summary>
+    BackupHistory,
+
+    SecondPerson,
+
+    /// <summary>A local PersistentVolume or a hostPath.</summary>
+    LocalData,
+
+    /// <summary>An object of Kubernetes that holds data.</summary>
+    StoredObject,
+
+    /// <summary>Another object of Kubernetes is deleted or overwritten, or stops working.</summary>
+    Workload,
+
+    /// <summary>A pod without a controller, or the temporary files of a pod.</summary>
+    PodData,
+
+    Machine,
+    Address,
+    Credentials,
+
+    /// <summary>A part of the plan could not be read.</summary>
+    Unknown,
+
+    ExpiredBackup,
+    Protection,
+
+    /// <summary>A sentence that explains the other losses.</summary>
+    Remark,
+}
