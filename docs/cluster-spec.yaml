@@ -248,7 +248,7 @@ manifests: []
 charts: []
 
 # The version of Helm 4 that installs the charts. A master downloads it when it is first needed.
-helmVersion: v4.2.4
+helmVersion: v4.3.2
 
 # Where nodes download binaries and images from.
 artifacts:
@@ -358,7 +358,7 @@ images:
   # The sandbox container of every pod.
   pause: registry.k8s.io/pause:3.10.2
   # The proxy on each worker, in front of the API servers and the ingress controller.
-  haproxy: docker.io/library/haproxy:3.2.26-alpine
+  haproxy: docker.io/library/haproxy:3.2.27-alpine
   # CoreDNS.
   coreDns: registry.k8s.io/coredns/coredns:v1.14.7@sha256:7efd3c635b03efd68c4e8398fc45f0d993d0e9ab016f72c1cefb0fd6d01aa286
   # metrics-server.
@@ -376,7 +376,7 @@ images:
   # cluster-autoscaler.
   autoscaler: registry.k8s.io/autoscaling/cluster-autoscaler:v1.36.1@sha256:461388d03eb5b55db58941ee7a81d9a619dd15302b01cbab9f5a9946715994b4
   # Exoscale's CSI driver.
-  volumeDriver: docker.io/exoscale/csi-driver:0.34.1
+  volumeDriver: docker.io/exoscale/csi-driver:0.34.7
   # The sidecar csi-provisioner.
   volumeProvisioner: registry.k8s.io/sig-storage/csi-provisioner:v3.6.0@sha256:6de50bacfd72627ffe4209e3db8ad7391d04ea6fb741bf51feab6c5dcfd80002
   # The sidecar csi-attacher.
@@ -394,9 +394,9 @@ images:
   # The liveness probe of the driver on each node.
   volumeNodeProbe: registry.k8s.io/sig-storage/livenessprobe:v2.18.0@sha256:c4cc074199c045dd73ab85f28897e2a32f4d6f38ffdba4f3b13b8007ccbd3570
 
-# Which of Masterplan's flags, units and configuration files the nodes get: 1 to 8. A cluster keeps its own until you
+# Which of Masterplan's flags, units and configuration files the nodes get: 1 to 9. A cluster keeps its own until you
 # name a higher one or adopt newer defaults.
-settingsVersion: 8
+settingsVersion: 9
 
 # Whether a teardown and a start with an empty cluster are refused. Masters get Exoscale's instance protection too.
 protected: false
