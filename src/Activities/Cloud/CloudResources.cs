@@ -38,6 +38,28 @@ internal static class CloudResources
         _ => await TemplatesAsync(scope),
     };
 
+    /// <summary>For a deletion, which forgets the ledger's entries afterwards. One short list must not leave a resource behind.</summary>
+    public static async Task<IReadOnlyList<Found>> CompleteAsync(ClusterScope scope, string kind, IEnumerable<LedgerEntry> expected)
+    {
+        var found = await OfClusterAsync(scope, kind);
+        var unlisted = expected
+            .Where(entry => entry.ResourceId is not null)
+            .ExceptBy(found.Select(resource => resource.Id), entry => entry.ResourceId)
+            .ToList();
+        if (unlisted.Count == 0 || scope.Preview is not null)
+            return found;
+
+        // The documented policy of API keys lets no anti-affinity group or template be read by its ID.
+        var all = found.Union(await OfClusterAsync(scope, kind)).ToList();
+        foreach (var entry in unlisted.Where(entry => entry.Kind == ResourceKinds.ApiKey))
+        {
+            if (await HasApiKeyAsync(scope, entry.ResourceId!))
+                all.Add(new(kind, entry.ResourceId!, entry.Name));
+        }
+
+        return [.. all.DistinctBy(resource => resource.Id)];
+    }
+
     public static async Task<IReadOnlyList<Instance>> InstancesAsync(ClusterScope scope, string? name = null) => [.. (await OwnedAsync(
         scope,
         ResourceKinds.Instance,
@@ -85,6 +107,20 @@ internal static class CloudResources
         var roles = (await UsedIamRolesAsync(scope)).Select(role => role.Id).ToHashSet();
         return roles.Count == 0 ? [] : [.. (await scope.Cloud.Iam.ListKeysAsync(scope.CancellationToken))
             .Where(key => roles.Contains(key.RoleId)).Select(key => new Found(ResourceKinds.ApiKey, key.Key, key.Name))];
+    }
+
+    /// <summary>False also if the policy of Masterplan's own key lacks get-api-key.</summary>
+    private static async Task<bool> HasApiKeyAsync(ClusterScope scope, string key)
+    {
+        try
+        {
+            await scope.Cloud.Iam.GetKeyAsync(key, scope.CancellationToken);
+            return true;
+        }
+        catch (ExoscaleException refusal) when (refusal.Kind is ExoscaleErrorKind.NotFound or ExoscaleErrorKind.Credentials)
+        {
+            return false;
+        }
     }
 
     // Labels can be overwritten and lists can lag, so the ledger's ids count too. Unlabelled resources may belong to anybody.

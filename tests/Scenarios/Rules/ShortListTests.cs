@@ -63,6 +63,31 @@ public sealed class ShortListTests
 
     [Theory]
     [Trait("Length", "long")]
+    [MemberData(nameof(Lists))]
+    public async Task A_teardown_leaves_nothing_that_one_list_has_lacked(string list)
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(stage.Spec(more: Desk.WithVolumes));
+        var hasLacked = false;
+        var lastDeleted = "";
+        stage.Network.Substitute = request =>
+        {
+            if (request.Method == HttpMethod.Delete)
+                lastDeleted = request.RequestUri!.Segments[^2].TrimEnd('/');
+            if (hasLacked || ShortLists.KindOf(request) != list || lastDeleted != DeletedBefore(list))
+                return null;
+
+            hasLacked = true;
+            return ShortLists.Empty(request);
+        };
+
+        await stage.SucceedAsync("teardown demo");
+
+        await stage.ShouldBeEmptyAsync();
+    }
+
+    [Theory]
+    [Trait("Length", "long")]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_fetch_finds_its_copy_after_a_short_list_of_the_bucket(bool namesBackup)
@@ -81,6 +106,15 @@ public sealed class ShortListTests
 
         fetched.Summary["backup"].ShouldBe(backup);
     }
+
+    private static string DeletedBefore(string list) => list switch
+    {
+        "security-group" => "elastic-ip",
+        "anti-affinity-group" => "security-group",
+        "template" => "ssh-key",
+        "api-key" or "iam-role" => "template",
+        _ => "instance",
+    };
 
     private static async Task<Ended> WithEmptyListAsync(Stage stage, string list, string command)
     {

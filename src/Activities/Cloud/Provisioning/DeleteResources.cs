@@ -65,7 +65,7 @@ public sealed class DeleteResources : CloudActivity, IPreviewed, IMayBeExempt
             : [];
         var entries = (await scope.HeldAsync()).Where(entry => entry.Kind == kind).ToList();
         // A new API key has the name of the old one.
-        var resources = (await CloudResources.OfClusterAsync(scope, kind))
+        var resources = (await CloudResources.CompleteAsync(scope, kind, entries.Where(entry => !planned.Contains(entry.Name))))
             .Where(resource => !planned.Contains(resource.Name)
                 || entries.Exists(entry => entry.Name == resource.Name && entry.ResourceId != resource.Id))
             .ToList();
