@@ -56,9 +56,12 @@ internal sealed class RestartQueue(ClusterScope scope)
     {
         if (scope.Preview is not null)
             return null;
-        if (PlaceOf(node) is null && await FindStoppedAsync(node) is not null)
+
+        // After a pause or a crash, the node's place has expired, and another node may have taken it.
+        var hasPlace = PlaceOf(node)?.ExpiresAt > Now;
+        if (!hasPlace && await FindStoppedAsync(node) is not null)
             return null;
-        if (PlaceOf(node) is null)
+        if (!hasPlace)
             await RequireEtcdAsync();
         return WaitAmong(Take(node.Name), node.Name);
     }
@@ -73,7 +76,7 @@ internal sealed class RestartQueue(ClusterScope scope)
         var waiting = await WaitForProgramsAsync(node, pods);
         if (waiting is not null && !await IsOverdueAsync(place, isUrgent))
         {
-            Take(node.Name);
+            Take(node.Name, isRestarting: true);
             return waiting;
         }
 
@@ -123,12 +126,14 @@ internal sealed class RestartQueue(ClusterScope scope)
     }
 
     /// <summary>Takes a free place, or extends that of the node. Returns all places.</summary>
-    private List<Place> Take(string node) => _reservations.Change<List<Place>>(_key, stored =>
+    private List<Place> Take(string node, bool isRestarting = false) => _reservations.Change<List<Place>>(_key, stored =>
     {
         var places = OfRun(stored);
-        if (WaitAmong(places, node) is not null)
+        if (!isRestarting && WaitAmong(places, node) is not null)
             return places;
-        var takenAt = places.Find(place => place.Node == node)?.TakenAt ?? Now;
+
+        var earlier = places.Find(place => place.Node == node && (isRestarting || place.ExpiresAt > Now));
+        var takenAt = earlier?.TakenAt ?? Now;
         var own = new Place(scope.Run, node, takenAt, Now + scope.Tempo.ToReal(Lease) + SlowAttempt);
         return [.. places.Where(place => place.Node != node), own];
     });
@@ -136,7 +141,7 @@ internal sealed class RestartQueue(ClusterScope scope)
     private Progress? WaitAmong(List<Place> places, string node)
     {
         var held = places.FindAll(place => place.ExpiresAt > Now);
-        if (held.Count < Width || places.Exists(place => place.Node == node))
+        if (held.Count < Width || held.Exists(place => place.Node == node))
             return null;
         var first = held.MinBy(place => place.TakenAt)!;
         return Progress.NotYet($"Node '{node}' waits until '{first.Node}' has restarted its programs");
