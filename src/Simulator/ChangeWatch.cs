@@ -20,13 +20,19 @@ internal sealed class ChangeWatch : IChangeWatcher
 
     private static bool Disrupts(ChangeData change) =>
         ChangeStakes.Of(change) > Stakes.None
-        || change is { Verb: Verbs.Restart, Name: StaticPods.ApiServer or NodeUnits.Kubelet };
+        || change is { Verb: Verbs.Restart, Name: StaticPods.ApiServer or NodeUnits.Kubelet }
+        || change is { Verb: Verbs.Change, Kind: Subjects.Tunnel };
 
     private Task ReachAsync(ClusterScope scope, IEnumerable<Change> changes, bool isAfter)
     {
         if (Hold is null || !scope.IsInStep)
             return Task.CompletedTask;
-        if (changes.Select(change => change.Data).FirstOrDefault(Disrupts) is not { Node: { } node } change)
+        if (changes.Select(change => change.Data).FirstOrDefault(Disrupts) is not { } change)
+            return Task.CompletedTask;
+
+        // A round of WireGuard changes all nodes.
+        var node = change.Kind == Subjects.Tunnel ? scope.Plan.AllNodes.Last().Name : change.Node;
+        if (node is null)
             return Task.CompletedTask;
 
         var subject = change.Name == node ? change.Kind : Path.GetFileName(change.Name);

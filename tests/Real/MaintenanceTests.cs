@@ -46,7 +46,7 @@ public sealed class MaintenanceTests(RealCluster cluster) : RealTests(cluster)
     public async Task Rotation_locks_the_old_kubeconfig_out()
     {
         await BuildOnceAsync();
-        await RunPageOnBothWorkersAsync();
+        await Cluster.RunPageOnTwoWorkersAsync();
         var old = Cluster.Witness.Client;
 
         await Lab.RunAsync("rotate", Name, "--yes");
@@ -56,7 +56,7 @@ public sealed class MaintenanceTests(RealCluster cluster) : RealTests(cluster)
 
         await Cluster.ShouldHaveServedAsync();
         await Should.ThrowAsync<HttpRequestException>(() => old.ReadWritesAsync(TestContext.Current.CancellationToken));
-        await ScalePageAsync(1);
+        await Cluster.ScalePageAsync(1);
     }
 
     [RealFact]
@@ -92,19 +92,6 @@ public sealed class MaintenanceTests(RealCluster cluster) : RealTests(cluster)
     }
 
     private Task BuildOnceAsync() => Cluster.BuildOnceAsync(isNewVersion: true);
-
-    /// <summary>Before Kubernetes 1.35, a kubelet that restarts reports its pods as unready for a second (KEP-4781).</summary>
-    private async Task RunPageOnBothWorkersAsync()
-    {
-        var taken = await Cluster.KubectlAsync(
-            "get", "pods", "--selector=app=hello", "--field-selector=status.phase=Running", "-o", "jsonpath={.items[0].spec.nodeName}");
-        await Cluster.KubectlAsync("cordon", taken);
-        await ScalePageAsync(2);
-        await Cluster.KubectlAsync("uncordon", taken);
-    }
-
-    private Task<string> ScalePageAsync(int pods) =>
-        Cluster.RunScriptAsync($"kubectl scale deployment hello --replicas={pods}; kubectl rollout status deployment hello --timeout=5m");
 
     private Task<string[]> OnEachNodeAsync(params string[] command) => Task.WhenAll(Lab.Cloud.Nodes.Select(node => node.RunAsync(command)));
 

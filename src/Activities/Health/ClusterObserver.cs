@@ -52,6 +52,7 @@ internal sealed partial class ClusterObserver(ClusterScope scope)
         {
             Machines = asked.Machines,
             Keys = asked.Keys,
+            Tunnels = asked.Tunnels,
             Drift = await comparing,
             Etcd = asked.Etcd,
             Traffic = asked.Traffic,
@@ -177,6 +178,7 @@ internal sealed partial class ClusterObserver(ClusterScope scope)
         {
             snapshot = snapshot with { Machines = await MachineReader.ReadAllAsync(scope, snapshot) };
             snapshot = snapshot with { Keys = await KeyReading.ReadAllAsync(scope, snapshot) };
+            snapshot = snapshot with { Tunnels = await TunnelReading.ReadAsync(scope, snapshot) };
         }
 
         if (parts.HasFlag(SnapshotParts.Etcd))

@@ -48,6 +48,9 @@ internal sealed record ClusterSnapshot(ClusterPlan Plan, DateTimeOffset At)
 
     public IReadOnlyList<KeyReading> Keys { get; init; } = [];
 
+    /// <summary>Null without WireGuard.</summary>
+    public TunnelReading? Tunnels { get; init; }
+
     public DriftReading Drift { get; init; } = new();
 
     /// <summary>By the id of the etcd cluster.</summary>

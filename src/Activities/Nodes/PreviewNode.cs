@@ -98,6 +98,7 @@ internal sealed class PreviewNode(string name, INode? machine, Preview preview) 
     {
         ("cat" or "find" or "test" or "ss" or "curl", _) => true,
         ("kubelet", []) => true,
+        ("masterplan-wireguard", ["report"]) => true,
         ("update_engine_client", ["-status"]) => true,
         ("ip", [.., "show", "to", _]) => true,
         ("systemctl", ["is-active" or "is-enabled", ..]) => true,

@@ -19,7 +19,7 @@ internal static class InitCommand
         "Only the networks of --operator-cidr may reach the API, which gets no elastic IP.");
 
     private static readonly Option<string?> PrivateNetwork = CommonOptions.Of<string?>("--private-network", "NAME",
-        "A private network for the traffic between nodes, which is not encrypted. It cannot be added later.");
+        "A private network for the traffic between nodes. It cannot be added later.");
 
     private static readonly Option<string?> Bucket =
         CommonOptions.Of<string?>("--bucket", "NAME", "Production: the bucket for backups (default: NAME-backups-RANDOM).");
@@ -89,8 +89,8 @@ internal static class InitCommand
     private static Task<FirstSpec> OfferPrivateNetworkAsync(FirstSpec spec, CancellationToken token)
     {
         var question = $"""
-            {NetworkCheck.PublicTraffic}
-            A private network keeps it apart, and cannot be added later.
+            The nodes reach each other at their public addresses.
+            A private network keeps their traffic apart, and cannot be added later.
             Name of a private network in {spec.Zone}? [none]
             """;
         return AskAsync(spec, question, answer => spec with { PrivateNetwork = IsNone(answer) ? "" : answer }, token);
@@ -144,16 +144,17 @@ internal static class InitCommand
 
     private static void ExplainNetwork(FirstSpec spec, string file)
     {
-        if (spec.PrivateNetwork.Length > 0)
-        {
+        var isProduction = spec.Preset == FirstSpec.Production;
+        var isPrivate = spec.PrivateNetwork.Length > 0;
+        if (isProduction)
+            Console.WriteLine(NetworkCheck.EncryptedTraffic);
+        else if (isPrivate)
             Console.WriteLine(NetworkCheck.PrivateTraffic(spec.PrivateNetwork));
-            Console.WriteLine($"That network must exist in {spec.Zone}, and have DHCP.");
-        }
-        else if (spec.Preset == FirstSpec.Production)
-        {
-            Console.WriteLine(NetworkCheck.PublicTraffic);
+
+        if (isPrivate)
+            Console.WriteLine($"The network '{spec.PrivateNetwork}' must exist in {spec.Zone}, and have DHCP.");
+        else if (isProduction)
             Console.WriteLine($"A private network cannot be added later. To use one, set network.private in {file} now.");
-        }
     }
 }
 

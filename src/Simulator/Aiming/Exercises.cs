@@ -279,6 +279,7 @@ internal static class Exercises
             Masters = 3,
             Hazards = [EtcdHazards.AtLastChange],
         },
+        new("a switch of WireGuard", [BootstrapFinish], Event("encryption")),
         new("larger disks", [WorkflowIds.Bootstrap, "bootstrap-replace-machines"], Event("spec-machines"))
         {
             Adjust = WithSpare,

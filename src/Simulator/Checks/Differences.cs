@@ -26,6 +26,7 @@ internal static class Differences
             .Concat(DriftEvents.Illnesses(scene).Select(drift => drift.Text))
             .Concat(UsageEvents.Illnesses(scene).Select(illness => illness.Text))
             .Concat(Traffic.Faults(scene).Select(fault => fault.Text))
+            .Concat(Encryption.Differences(scene))
             .Concat(Instruments.Missing(scene).Select(one => $"'{one.Node}' lacks {one.Program}"))
             .Concat(ClusterEvents.StoppedAddOns(scene).Select(name => $"the add-on '{name}' has no pod"))
             .Concat(OfReplicas(scene));

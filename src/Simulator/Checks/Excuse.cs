@@ -63,6 +63,9 @@ internal sealed record Excuse(string Name, string Reason)
     public static Excuse MovedPods { get; } =
         new("moved-pods", "The scheduler chooses the nodes of evicted pods, and so their later evictions and extra replicas.");
 
+    public static Excuse MissedPeer { get; } =
+        new("missed-peer", "A node that was away while a machine joined lacks that machine's WireGuard key until it has caught up.");
+
     public static IReadOnlyList<Excuse> All { get; } =
         [.. typeof(Excuse).GetProperties().Where(one => one.PropertyType == typeof(Excuse)).Select(one => (Excuse)one.GetValue(null)!)];
 }

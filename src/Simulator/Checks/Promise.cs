@@ -19,6 +19,9 @@ internal sealed record Promise(string Id, string Text)
     public static Promise Requests { get; } =
         new("requests", "Requests through ingress and Services fail only where a plan has announced it.");
 
+    public static Promise Encryption { get; } =
+        new("encryption", "With WireGuard, no pod's packet leaves in plain text, and no change of it cuts two nodes apart.");
+
     public static Promise Lock { get; } =
         new("lock", "No node is disrupted while somebody else holds the lock.");
 

@@ -40,6 +40,7 @@ internal sealed class Safety
         _traffic = new(scene);
         _bucket = new(scene);
         Changed += new MasterRepairs(scene).Check;
+        Changed += new Encryption(scene).Check;
         Goals.Watch(scene);
         scene.Terminal.Accepted += typed =>
         {

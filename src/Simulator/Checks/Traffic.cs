@@ -113,6 +113,8 @@ internal sealed class Traffic
         var network = node.Machine.Network;
         if (IsSpoiled(node) || network.Has(NetworkFault.LostRoutes) || network.Has(NetworkFault.DroppedVxlan))
             return "pod-network";
+        if (network.Has(NetworkFault.LostTunnel) && network.WireGuard.DropsPlainText)
+            return "pod-network";
         if (network.Has(NetworkFault.SmallMtu))
             return "mtu";
         return network.Has(NetworkFault.LostServiceRules) ? "kube-proxy" : null;

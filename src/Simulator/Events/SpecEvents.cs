@@ -17,8 +17,23 @@ internal static class SpecEvents
         Kind("apply-upgrade", 90, GrowAndUpgradeAsync),
         Kind("ingress-address", 60, ChangeIngressAsync) with { HappensTwice = true },
         Kind("api-address", 40, SwitchApiAsync),
+        Kind("encryption", 60, SwitchEncryptionAsync),
         Kind("os-pin", 40, PinAsync),
     ];
+
+    public static ClusterSpec WithEncryption(ClusterSpec spec, bool isOn) =>
+        spec with { Network = spec.Network with { Encryption = isOn ? NetworkRules.WireGuard : NetworkRules.NoEncryption } };
+
+    private static async Task<string?> SwitchEncryptionAsync(Scene scene, Random random)
+    {
+        var spec = scene.Plan.Spec;
+        if (!spec.Network.IsFlannel() || !spec.ConnectsNodes())
+            return null;
+
+        spec = WithEncryption(spec, isOn: !spec.Network.UsesWireGuard());
+        var typed = await scene.Terminal.ApplyAsync(spec);
+        return $"A person sets network.encryption to {spec.Network.Encryption}, and runs {typed}.";
+    }
 
     private static EventKind Kind(string name, int steps, Func<Scene, Random, Task<string?>> happen) =>
         new(name, happen) { Steps = steps, NeedsHost = true, Related = Interruptions };

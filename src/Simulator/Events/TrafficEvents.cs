@@ -20,6 +20,7 @@ internal static class TrafficEvents
     [
         OfWorker("routes-lost", NetworkFault.LostRoutes, "loses the routes of its pods"),
         OfWorker("vxlan-dropped", NetworkFault.DroppedVxlan, "gets a firewall rule that drops VXLAN"),
+        OfWorker("tunnel-lost", NetworkFault.LostTunnel, "loses its WireGuard device").OnlyIf(IsEncrypted),
         OfWorker("small-mtu", NetworkFault.SmallMtu, "gets a small MTU"),
         OfWorker("service-rules-lost", NetworkFault.LostServiceRules, "loses the rules of kube-proxy"),
         OfCoreDns("dns-typo", "configmaps", Mistype, "A person mistypes the domain in the Corefile."),
@@ -44,6 +45,8 @@ internal static class TrafficEvents
             return $"'{node.Name}' {happens}.";
         }
     }
+
+    private static bool IsEncrypted(Scene scene) => scene.World.Nodes().All(node => node.Machine.Network.WireGuard.DropsPlainText);
 
     private static string? LoseProgram(Scene scene, Random random)
     {

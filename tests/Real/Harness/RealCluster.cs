@@ -45,6 +45,19 @@ public sealed class RealCluster : IAsyncLifetime
     public Task<string> RunScriptAsync(string script) =>
         Tool.RunAsync("env", $"KUBECONFIG={Kubeconfig}", $"KUBECACHEDIR={Kubeconfig}.cache", "sh", "-ec", script);
 
+    /// <summary>Before Kubernetes 1.35, a kubelet that restarts reports its pods as unready for a second (KEP-4781).</summary>
+    public async Task RunPageOnTwoWorkersAsync()
+    {
+        var taken = await KubectlAsync(
+            "get", "pods", "--selector=app=hello", "--field-selector=status.phase=Running", "-o", "jsonpath={.items[0].spec.nodeName}");
+        await KubectlAsync("cordon", taken);
+        await ScalePageAsync(2);
+        await KubectlAsync("uncordon", taken);
+    }
+
+    public Task<string> ScalePageAsync(int pods) =>
+        RunScriptAsync($"kubectl scale deployment hello --replicas={pods}; kubectl rollout status deployment hello --timeout=5m");
+
     /// <summary>Gives kubectl and the witness a kubeconfig with the current keys.</summary>
     public async Task RenewKubeconfigAsync() => Witness.Client = new(_addresses!, await WriteKubeconfigAsync());
 

@@ -10,9 +10,15 @@ internal static class Vxlan
     public static async Task<string> MakeAsync(string address, int port)
     {
         if (!Directory.Exists($"/sys/class/net/{Device}"))
+        {
+            // flanneld binds the device to the link that has its address.
+            var (_, listing, _) = await Tool.TryAsync("ip", "-4", "-o", "address", "show", "to", address);
+            var link = listing.Split(' ')[1];
             await Tool.RunAsync(
                 "ip", "link", "add", Device, "mtu", $"{Mtu}",
-                "type", "vxlan", "id", "1", "local", address, "dstport", $"{port}", "nolearning");
+                "type", "vxlan", "id", "1", "local", address, "dev", link, "dstport", $"{port}", "nolearning");
+        }
+
         return (await File.ReadAllTextAsync($"/sys/class/net/{Device}/address")).Trim();
     }
 

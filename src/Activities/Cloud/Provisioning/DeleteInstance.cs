@@ -4,6 +4,7 @@ using Masterplan.Activities.Interlocks;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Lifecycle.Masters;
 using Masterplan.Activities.Masters;
+using Masterplan.Activities.Nodes.WireGuard;
 using Masterplan.Activities.Provisioning;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Reservations;
@@ -61,6 +62,8 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
             scope.Cluster, ResourceKinds.Instance, node.Name, scope.CancellationToken);
         await scope.Registry.ForgetNodeAsync(scope.Plan, node, scope.CancellationToken);
         scope.Secrets.DeleteCertificates(scope.Cluster, node.Name);
+        if (!scope.Context.Get(ForTeardown))
+            await Peers.RevokeAsync(scope, node.Name);
         return CloudStep.Settled;
     }
 
@@ -73,6 +76,8 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
         if (!scope.IsAssumed(node) && await HasSurvivorsAsync(scope, scope.Plan.Node(node)) && await ServesApiAsync(scope, node))
             await scope.ListAsync(StopApiServer.ChangesOn(node));
         await PreviewAsync(scope, node);
+        if (!scope.Context.Get(ForTeardown))
+            await Peers.RevokeAsync(scope, node);
     }
 
     private static async Task<bool> HasSurvivorsAsync(ClusterScope scope, PlannedNode node) =>

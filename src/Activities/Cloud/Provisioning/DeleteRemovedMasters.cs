@@ -3,6 +3,7 @@ using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Masters;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Nodes.WireGuard;
 using Masterplan.Activities.Provisioning;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
@@ -30,6 +31,7 @@ public sealed class DeleteRemovedMasters : CloudActivity, IPreviewed
                 scope.Cluster, ResourceKinds.Instance, master.Name, scope.CancellationToken);
             await ForgetAsync(scope, master.Name);
             scope.Secrets.DeleteCertificates(scope.Cluster, master.Name);
+            await Peers.RevokeAsync(scope, master.Name);
         }
 
         return CloudStep.Settled;
@@ -44,6 +46,7 @@ public sealed class DeleteRemovedMasters : CloudActivity, IPreviewed
 
             await DeleteInstance.PreviewAsync(scope, master.Name);
             await scope.DeleteNodeObjectAsync(await scope.AnyApiServerAsync(), master.Name);
+            await Peers.RevokeAsync(scope, master.Name);
         }
     }
 

@@ -37,6 +37,7 @@ public sealed class AskAboutNodes : SelftestStep
             (OpenQuestion.OwnAddress, () => IngressFromAsync(scope, scope.Plan.Workers[0])),
             (OpenQuestion.IngressFromMaster, () => IngressFromAsync(scope, scope.Plan.Masters[0])),
             (OpenQuestion.Groups, new GroupTrial(scope).AskAsync),
+            (OpenQuestion.WireGuard, new TunnelTrial(scope).AskAsync),
             (OpenQuestion.Memory, () => MemoryAsync(scope)),
             (OpenQuestion.Extension, () => ExtensionAsync(scope)),
             (OpenQuestion.Bucket, bucket.UploadAsync),

@@ -54,10 +54,13 @@ internal sealed record OpenQuestion(string Id, string Text)
     public static OpenQuestion IngressFromMaster { get; } =
         new("ingress-from-master", "Does a master reach the elastic IP of ingress?");
 
+    public static OpenQuestion WireGuard { get; } = new("wireguard", "Does the kernel's WireGuard connect two nodes?");
+
     public static IReadOnlyList<OpenQuestion> All { get; } =
     [
         Patches, Quotas, Boot, ApiAddress, OwnAddress, VolumeKey, Memory, Extension, SameVersion, Bucket,
         BucketVersions, BucketLock, ManySnapshots, SnapshotFields, UsedSnapshot, VolumeFirst, Groups, IngressFromMaster,
+        WireGuard,
     ];
 }
 

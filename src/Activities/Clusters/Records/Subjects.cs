@@ -32,8 +32,10 @@ internal static class Subjects
     public const string LoginKey = "login-key";
     public const string Machine = "machine";
     public const string OperatingSystem = "operating-system";
+    public const string Peer = "wireguard-peer";
     public const string StaticPod = "static-pod";
     public const string Sysctl = "sysctl";
+    public const string Tunnel = "wireguard";
     public const string Unit = "unit";
 
     // The names by which the changes of a restore are known.
@@ -78,7 +80,7 @@ internal static class Subjects
     public const string OfIngress = "ingress";
 
     public static bool IsNamedAsNode(string kind) =>
-        kind is Instance or Protection or Machine or EtcdMember or Node;
+        kind is Instance or Protection or Machine or EtcdMember or Node or Peer;
 
     public static ChangeKind ChangeKindOf(string kind) => kind switch
     {

@@ -188,6 +188,11 @@ public sealed record NetworkSpec
     [OnChange(ChangeEffect.Fixed, ChangedBy.Operator)]
     public string Private { get; init; } = "";
 
+    [Description("How pod traffic between nodes is encrypted: none or wireguard. A running cluster changes it in rounds, "
+        + "without losing a packet.")]
+    [OnChange(ChangeEffect.Reconfigures, ChangedBy.AdminToSwitchOff)]
+    public string Encryption { get; init; } = NetworkRules.NoEncryption;
+
     [Description("The pods' addresses; each node takes a /24 of it.")]
     [OnChange(ChangeEffect.Fixed, ChangedBy.Operator)]
     public string PodCidr { get; init; } = "10.244.0.0/16";
@@ -210,6 +215,8 @@ public sealed record NetworkSpec
 
     /// <summary>flannel is part of the nodes. Cilium is an add-on, and needs nothing on them.</summary>
     public bool IsFlannel() => Plugin == "flannel";
+
+    public bool UsesWireGuard() => Encryption == NetworkRules.WireGuard;
 }
 
 public sealed record OperatingSystemSpec

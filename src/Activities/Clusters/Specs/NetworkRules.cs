@@ -7,12 +7,35 @@ namespace Masterplan.Activities.Specs;
 /// <summary>The rules for a spec's address ranges and ports.</summary>
 internal static class NetworkRules
 {
+    public const string NoEncryption = "none";
+    public const string WireGuard = "wireguard";
+
     private static readonly Regex CidrPattern = new(@"^[0-9]{1,3}(\.[0-9]{1,3}){3}/[0-9]{1,2}\z");
 
     public static IEnumerable<ConfigurationFault> Faults(ClusterSpec spec) =>
-        [.. Networks(spec), .. Ports(spec)];
+        [.. Networks(spec), .. Ports(spec), .. Encryption(spec)];
 
     public static bool IsNetwork(string text) => TryParse(text, out _);
+
+    /// <summary>The old and the new tunnel of a rotation exist side by side, so the tunnels alternate between two ports.</summary>
+    public static int WireGuardPortOf(int tunnel) => 51872 - (tunnel % 2);
+
+    private static IEnumerable<ConfigurationFault> Encryption(ClusterSpec spec)
+    {
+        const string Path = "network.encryption";
+        var network = spec.Network;
+        if (network.Encryption is not (NoEncryption or WireGuard))
+            yield return new(Path, $"'{network.Encryption}' is not known; use none or wireguard.");
+        if (!network.UsesWireGuard())
+            yield break;
+
+        if (network.Plugin == "cilium")
+            yield return new(Path, "Masterplan's WireGuard works only with flannel. Remove this field, or network.plugin.");
+        if (!spec.ConnectsNodes())
+            yield return new(Path, "It needs settingsVersion 3 or later, whose security groups let the nodes reach all UDP ports.");
+        if (network.VxlanPort == WireGuardPortOf(1) || network.VxlanPort == WireGuardPortOf(2))
+            yield return new(Path, $"WireGuard needs UDP port {network.VxlanPort}, which network.vxlanPort has.");
+    }
 
     private static IEnumerable<ConfigurationFault> Networks(ClusterSpec spec)
     {

@@ -45,7 +45,7 @@ public static class SpecChanges
     private static bool NeedsAdmin(SpecField field, SpecField before, SpecField ofRelease) => field.OnChange.ChangedBy switch
     {
         ChangedBy.Operator => false,
-        ChangedBy.AdminToSwitchOff => before.Value is true && field.Value is false,
+        ChangedBy.AdminToSwitchOff => Differ(field, before) && field.Value is false or NetworkRules.NoEncryption,
         ChangedBy.AdminUnlessDefault => Differ(field, before) && Differ(field, ofRelease),
         _ => Differ(field, before),
     };

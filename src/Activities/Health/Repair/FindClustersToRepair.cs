@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Health;
+using Masterplan.Activities.Nodes.WireGuard;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Reservations;
@@ -10,7 +11,8 @@ using Masterplan.Activities.Steps;
 namespace Masterplan.Activities.Repair;
 
 [Activity("Masterplan", "Repair",
-    "Checks the nodes of all clusters, and finds the clusters with a node to repair. Reports what it may not repair.",
+    "Checks the nodes of all clusters, and finds the clusters with a node to repair. Reports what it may not repair. "
+    + "Gives a node that has returned the WireGuard keys that it has missed.",
     DisplayName = "Find clusters to repair")]
 public sealed class FindClustersToRepair : DurableActivity
 {
@@ -34,6 +36,7 @@ public sealed class FindClustersToRepair : DurableActivity
             try
             {
                 var scope = new ClusterScope(context, await registry.PlanAsync(cluster.Name, token), token);
+                await CatchUpAsync(scope);
                 findings[cluster.Name] = scope.Plan.Spec.Repair.Enabled || hasChannels ? await CheckAsync(scope) : new();
             }
             catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, token))
@@ -57,6 +60,12 @@ public sealed class FindClustersToRepair : DurableActivity
 
         bool WasChecked(Notice problem) => problem.Cause!.StartsWith(RepairNotices.Prefix, StringComparison.Ordinal)
             && problem.Cluster is { } cluster && findings.GetValueOrDefault(cluster)?.Covers(problem) != false;
+    }
+
+    private static async Task CatchUpAsync(ClusterScope scope)
+    {
+        if (scope.Plan.Spec.Network.UsesWireGuard())
+            await Peers.CatchUpAsync(scope);
     }
 
     private static async Task<Finding> CheckAsync(ClusterScope scope)

@@ -36,6 +36,7 @@ internal static class NodePrograms
     private const string NoFiles = "no file can be written to the node";
     private const string NoPodTraffic = "traffic from pods cannot be tested";
     private const string NoPodLogs = "`logs` cannot read static pods";
+    private const string NoTunnel = "pod traffic cannot be encrypted";
     private const string NoPin = "Flatcar's version cannot be pinned";
 
     private static readonly FlatcarPackage Bash = new("app-shells/bash", "5.3_p9", "`-net`: no `/dev/tcp` and no `/dev/udp`");
@@ -57,6 +58,7 @@ internal static class NodePrograms
     private static readonly FlatcarPackage Iproute = new("sys-apps/iproute2", "6.19.0", "`elf -berkdb`");
     private static readonly FlatcarPackage Iptables =
         new("net-firewall/iptables", "1.8.13", "`nftables`; the backend is `xtables-nft-multi`");
+    private static readonly FlatcarPackage WireGuard = new("net-vpn/wireguard-tools", "1.0.20250521", "`wg-quick`");
     private static readonly FlatcarPackage UtilLinux =
         new("sys-apps/util-linux", "2.41.4", "`cryptsetup -su -python`; `--disable-libmount-mountfd-support`");
     private static readonly FlatcarPackage Procps = new("sys-process/procps", "4.0.6");
@@ -200,7 +202,7 @@ internal static class NodePrograms
             .TriedBy("ping -n -q -c 1 -W 2 -s 1400 127.0.0.1", " 1 received"),
         Vital("dig", Bind, "`+tries`, `+time`", "DNS cannot be tested")
             .TriedBy("dig +tries=1 +time=2 -p 9 @127.0.0.1 localhost", "refused|no servers"),
-        Vital("ip", Iproute, "`-o`, `address show to`, `link`, `route`", NoPodTraffic)
+        Vital("ip", Iproute, "`-o`, `address show to`, `link`, `route`, `rule`", NoPodTraffic)
             .TriedBy("ip -4 -o address show to 127.0.0.1", " lo +inet "),
         Vital("ss", Iproute, "`-Hltnp`", "busy ports cannot be found, so no master is configured")
             .TriedBy("ss -Hltnp >/dev/null && ss -V", "iproute2"),
@@ -209,13 +211,19 @@ internal static class NodePrograms
             .TriedBy("/usr/sbin/iptables --wait --table mangle --list-rules FORWARD", "-P FORWARD"),
         Useful("iptables-save", Iptables, "`-c`", "a firewall rule that drops traffic is not named")
             .TriedBy("iptables-save -c >/dev/null && echo works", "works$"),
+        Useful("iptables-restore", Iptables, "`--wait`, `--noflush`, the target `TCPMSS`", NoTunnel)
+            .TriedBy("iptables-restore --version", "iptables-restore"),
+        Useful("wg", WireGuard, "`genkey`, `show`, `set`", NoTunnel)
+            .TriedBy("wg --version", "wireguard-tools"),
+        Useful("wg-quick", WireGuard, "`up`", NoTunnel)
+            .TriedBy("wg-quick --help 2>&1", "Usage"),
         Useful("networkctl", Systemd, "`reload`", "private networks cannot be attached")
             .TriedBy("networkctl --no-pager --help", "reload"),
     ];
 
     private static NodeProgram[] ForSystem() =>
     [
-        Vital("systemctl", Systemd, "`is-active`, `is-enabled`, `show --value`, `enable --no-reload`, `kill`, `--no-block`",
+        Vital("systemctl", Systemd, "`is-active`, `is-enabled`, `show --value`, `enable --no-reload`, `reload`, `kill`, `--no-block`",
                 "units cannot be read or started")
             .TriedBy("systemctl --version", "^systemd [0-9]+"),
         Vital("systemd-run", Systemd, "`--collect`, `--on-active`, `--property`",
@@ -241,11 +249,12 @@ internal static class NodePrograms
             .TriedBy("echo works"),
     ];
 
-    /// <summary>Masterplan downloads these, and checks them by their checksums.</summary>
+    /// <summary>Masterplan downloads or writes these, and checks them by their checksums.</summary>
     private static NodeProgram[] Own() =>
     [
         new("kubelet", null, "", "the node does not join the cluster"),
         new("flanneld", null, "", "pods do not reach other nodes"),
+        new("masterplan-wireguard", null, "", NoTunnel),
         new("etcd", null, "", "the master has no member of infra-etcd"),
         new NodeProgram(Etcdctl, null, "", "etcd cannot be read or changed").TriedBy($"{Etcdctl} version", "^etcdctl version"),
         new("etcdutl", null, "", "snapshots of etcd cannot be checked or restored"),

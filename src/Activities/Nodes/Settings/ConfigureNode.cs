@@ -3,6 +3,7 @@ using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Masters;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Nodes.WireGuard;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
@@ -25,6 +26,10 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
 
         await using var node = await scope.OpenAsync(name);
         var (desired, changes) = await CompareAsync(scope, node);
+        var tunnel = await ConfigureTunnelAsync(scope, node, changes);
+        if (!tunnel.IsDone)
+            return tunnel;
+
         var memory = await scope.NodeAsync(name);
         var change = new MasterChange(scope, name);
         var isInService = memory.ConfiguredAt is not null;
@@ -53,6 +58,7 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
         var name = NodeOf(scope);
         await using var node = await scope.OpenAsync(name);
         var (desired, changes) = await CompareAsync(scope, node);
+        await ConfigureTunnelAsync(scope, node, changes);
         var memory = await scope.NodeAsync(name);
 
         var ofRole = scope.Plan.Node(name).Role == NodeRole.Master ? NodeGoal.Master : NodeGoal.Worker;
@@ -70,7 +76,7 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
         ClusterScope scope, INode node)
     {
         var desired = await scope.ConfigurationAsync(node.Name);
-        string[] paths = [.. desired.Paths, SettingsInventory.Path, SettingsFiles.BaseSysctls];
+        string[] paths = [.. desired.Paths, SettingsInventory.Path, SettingsFiles.BaseSysctls, TunnelFiles.SettingsPath];
         var facts = await node.InspectAsync(paths, scope.CancellationToken);
         var found = facts.ToDictionary();
         await SharedKeys.RefuseWrongRecordsAsync(scope, node.Name, desired, found);
@@ -100,6 +106,9 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
 
         return (desired, changes);
     }
+
+    private static Task<Progress> ConfigureTunnelAsync(ClusterScope scope, INode node, NodeChanges changes) =>
+        Peers.ConfigureAsync(scope, node, hasSettings: changes.Found.ContainsKey(TunnelFiles.SettingsPath));
 
     /// <summary>Ignition runs only once, so no reboot brings its files back.</summary>
     private static async Task RestoreFirstBootAsync(

@@ -16,6 +16,7 @@ using Masterplan.Activities.Lifecycle.Settings;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Nodes.Ssh;
+using Masterplan.Activities.Nodes.WireGuard;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Patches;
 using Masterplan.Activities.Pki;
@@ -42,6 +43,7 @@ public static class ClusterServices
         .AddSingleton(provider =>
             new ChangeLog(Databases(provider), Clock(provider)) { Writer = Writer(provider) })
         .AddSingleton<ArtifactPins>()
+        .AddSingleton<MeshLocks>()
         .AddSingleton(_ => new PinnedDownloads(new SocketsHttpHandler()))
         .AddSingleton<PlanChecks>()
         .AddSingleton<BootstrapPlanner>()

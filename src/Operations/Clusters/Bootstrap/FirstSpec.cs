@@ -72,6 +72,13 @@ internal sealed record FirstSpec(string Name)
 
     private string NodeNetwork => this switch
     {
+        { Preset: Production, PrivateNetwork.Length: > 0 } => $"""
+
+            network:
+              encryption: wireguard  # for pod traffic between nodes
+              private: {YamlText.Scalar(PrivateNetwork)}  # it needs DHCP
+
+            """,
         { PrivateNetwork.Length: > 0 } => $"""
 
             # Pod traffic is not encrypted, but stays in this private network, which needs DHCP.
@@ -81,9 +88,10 @@ internal sealed record FirstSpec(string Name)
             """,
         { Preset: Production } => """
 
-            # Pod traffic is not encrypted, and uses the nodes' public addresses.
-            # A private network cannot be added later. To use one that has DHCP, name it now:
-            # network: {private: NAME}
+            network:
+              encryption: wireguard  # for pod traffic between nodes
+              # A private network cannot be added later. To use one that has DHCP, name it now:
+              # private: NAME
 
             """,
         _ => "",

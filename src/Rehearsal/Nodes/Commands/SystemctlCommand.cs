@@ -22,6 +22,7 @@ public sealed class SystemctlCommand(SimulatedMachine machine)
             "stop" when units.TrueForAll(unit => machine.Containers.Leftovers.TryRemove(unit, out _)) => Ok(),
             "stop" or "kill" => await Stop(units),
             "restart" => await Start(units, invocation, stopsFirst: true),
+            "reload" when units is [var unit] => await Reload(unit, invocation),
             "show" => machine.Commands.Transients.Show(invocation.Arguments),
             "is-active" => Answer(units.Select(ActiveState), ["active"], otherwise: 3),
             "is-enabled" => Answer(units.Select(FileState), ["enabled", "static"], otherwise: 1),
@@ -95,6 +96,20 @@ public sealed class SystemctlCommand(SimulatedMachine machine)
         var faults = (await starting).OfType<string>().ToList();
         return faults.Count == 0 ? Ok()
             : Fail(faults[0].Contains("not found", StringComparison.Ordinal) ? 5 : 1, string.Join('\n', faults));
+    }
+
+    private async Task<CommandResult> Reload(string unit, Invocation invocation)
+    {
+        var file = UnitFile.Load(Disk, unit);
+        if (!machine.Units.IsActive(unit) || file.Last("ExecReload") is not { } command)
+            return Fail(1, $"{unit} is not active or has no ExecReload, cannot reload.");
+
+        var result = await machine.Commands.RunAsync(file.Words(command), null, invocation.Cancellation);
+        if (result.Succeeded)
+            return Ok();
+
+        machine.Units.Get(unit).Log.Add(result.Error.TrimEnd());
+        return Fail(1, $"Job for {unit} failed.");
     }
 
     private async Task<CommandResult> Stop(List<string> units)

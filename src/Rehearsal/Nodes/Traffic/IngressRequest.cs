@@ -36,7 +36,7 @@ internal sealed partial class IngressRequest(World world, string host)
             return Refused(503);
 
         var node = world.Network.At(backend.Text("status", "hostIP") ?? "");
-        if (!entry.Network.CarriesPods || node is not { Network.CarriesPods: true })
+        if (!entry.Network.CarriesPods || node is not { Network.CarriesPods: true } || !entry.Network.AgreesWith(node))
             return Refused(502);
 
         var command = backend.Items("spec", "containers").SelectMany(container => container.Texts("command"));

@@ -22,6 +22,9 @@ public enum NetworkFault
 
     /// <summary>The empty chain has another name, so the next kube-proxy writes the rule.</summary>
     RenamedChain,
+
+    /// <summary>WireGuard's devices are gone.</summary>
+    LostTunnel,
 }
 
 /// <summary>One machine's part of the data plane. Unlike on a real node, routes and rules end with the program that wrote them.</summary>
@@ -35,6 +38,8 @@ public sealed class NetworkStack(SimulatedMachine machine)
     private const string PortFile = "/run/flannel/vxlan-port";
 
     private static readonly string[] Links = ["all", "eth0", "flannel.1", "cni0"];
+
+    public WireGuard WireGuard { get; } = new(machine);
 
     /// <summary>False while packets of any size between its pods and other nodes are lost.</summary>
     public bool CarriesPods => HasTunnel && !NotForwarding.Any();
@@ -82,6 +87,11 @@ public sealed class NetworkStack(SimulatedMachine machine)
             machine.Disk.Delete(FileOf(fault));
     }
 
+    /// <summary>Whether WireGuard lets the pods of the two machines talk, with or without a tunnel.</summary>
+    public bool AgreesWith(SimulatedMachine other) => other == machine
+        || (WireGuard.PassageTo(other) is Passage.PlainText or Passage.Encrypted
+            && other.Network.WireGuard.PassageTo(machine) is Passage.PlainText or Passage.Encrypted);
+
     public bool Runs(string container) =>
         machine.Containers.Pods.Any(pod => pod.Containers.Any(one => one.Name == container && one.State == "running"));
 
@@ -127,7 +137,7 @@ public sealed class NetworkStack(SimulatedMachine machine)
                 Set(NetworkFault.RenamedChain);
                 return Ok();
             default:
-                return null;
+                return WireGuard.Run(argv);
         }
     }
 

@@ -122,8 +122,10 @@ internal sealed class ProbeCommand(SimulatedMachine machine, string podUid, stri
 
         var ofCilium = Objects?.Find("configmaps", "kube-system", "cilium-config").Text("data", "tunnel-port");
         var port = ofCilium is null ? Stack.VxlanPort : int.Parse(ofCilium);
-        return MachineOf(node) is { Network.CarriesPods: true } other && Stack.HasTunnel
-            && Admits(machine, other, "udp", port) && Admits(other, machine, "udp", port);
+        return MachineOf(node) is { Network.CarriesPods: true } other && Stack.HasTunnel && Stack.AgreesWith(other)
+            && Passes(machine, other) && Passes(other, machine);
+
+        bool Passes(SimulatedMachine from, SimulatedMachine to) => !from.Network.WireGuard.SendsPlainText || Admits(from, to, "udp", port);
     }
 
     private bool ReachesService(string scope, string name)

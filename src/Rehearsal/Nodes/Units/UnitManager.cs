@@ -1,3 +1,4 @@
+using Masterplan.Activities.Nodes.WireGuard;
 using Masterplan.Rehearsal.Nodes.Disks;
 
 namespace Masterplan.Rehearsal.Nodes.Units;
@@ -27,6 +28,8 @@ public sealed class UnitManager(SimulatedMachine machine)
             .Where(n => n != name && !IsActive(n)))
             if (await Start(needed, cancellationToken) is { } fault)
                 return $"A dependency job for {name} failed. {fault}";
+        foreach (var wanted in file.All("Wants").Where(n => n == TunnelFiles.Unit && !IsActive(n)))
+            await Start(wanted, cancellationToken);
         return await Get(name).Start(isRestored: false, cancellationToken);
     }
 

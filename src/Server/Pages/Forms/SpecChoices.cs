@@ -36,6 +36,7 @@ internal sealed class SpecChoices(IEnumerable<IClouds> clouds, IEnumerable<IArti
             ["kubernetes.version"] = await versions,
             ["masters.count"] = [new("1"), new("3"), new("5")],
             ["network.plugin"] = [new("flannel"), new("cilium")],
+            ["network.encryption"] = [new(NetworkRules.NoEncryption), new(NetworkRules.WireGuard)],
             ["addOns.ingress"] = [new("nginx"), new("traefik"), new("none")],
             ["addOns.standbyIngress"] = [new("none"), new("nginx"), new("traefik")],
             ["operatingSystem.bootMode"] = [new("uefi"), new("legacy")],

@@ -1,0 +1,164 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+
+namespace Masterplan.Activities.Nodes.WireGuard;
+
+/// <summary>Keeps WireGuard's peers right while machines come and go. A node that is away blocks none of this, and catches up later.</summary>
+internal static class Peers
+{
+    private const string IsPeerProperty = "IsPeer";
+    private const string WaitsForPeersProperty = "WaitsForPeers";
+
+    private static readonly TimeSpan PatienceWithOthers = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan PatienceOfSchedule = TimeSpan.FromSeconds(10);
+
+    /// <summary>Done once the node has its tunnel, and the other nodes have its key. It precedes the start of flanneld.</summary>
+    public static async Task<Progress> ConfigureAsync(ClusterScope scope, INode node, bool hasSettings)
+    {
+        var record = await TunnelRecord.ReadAsync(scope);
+        if (record.IsUnused)
+            record = await BeginAsync(scope, node, hasSettings) ?? record;
+        if (record.State.IsOff)
+            return Progress.Done;
+
+        if ((await scope.NodeAsync(node.Name)).ConfiguredAt is null || scope.IsAssumed(node.Name))
+            return await AddAsync(scope, node.Name);
+
+        // The rounds that switch it off must not depend on a working tunnel.
+        if (scope.Plan.Spec.Network.UsesWireGuard())
+            await RestoreAsync(scope, node);
+        return Progress.Done;
+    }
+
+    /// <summary>For a machine that has left the ledger. Its key then opens no tunnel.</summary>
+    public static async Task RevokeAsync(ClusterScope scope, string name)
+    {
+        var record = await TunnelRecord.ReadAsync(scope);
+        var wasPeer = record.Peers.ContainsKey(name) || scope.Preview?.GetsNewMachine(name) == true;
+        if (record.State.IsOff || !wasPeer)
+            return;
+
+        var update = await UpdateOthersAsync(scope, Change.Of(Verbs.Revoke, Subjects.Peer, name));
+        await StopWaitingAsync(scope, update);
+        await TunnelRecord.ChangeAsync(scope, stored => stored with { Peers = stored.Peers.Remove(name) });
+    }
+
+    /// <summary>Updates the nodes that have missed a change of the peers, if they answer. A round is left to its run.</summary>
+    public static async Task CatchUpAsync(ClusterScope scope)
+    {
+        var record = await TunnelRecord.ReadAsync(scope);
+        if (record.State.IsOff || record.Previous is not null)
+            return;
+
+        var mesh = await Mesh.ReadAsync(scope);
+        var behind = mesh.Nodes.Where(node => node.IsInService && mesh.IsBehind(node)).ToList();
+        var answers = await Task.WhenAll(behind.Select(node => AnswersAsync(scope, node)));
+        var returned = behind.Where((_, index) => answers[index]).Select(node => node.Name).ToList();
+        if (returned.Count > 0)
+        {
+            await scope.ChangeAsync(
+                returned.ConvertAll(Updating), () => new MeshUpdate(scope).RunAsync((_, node) => returned.Contains(node.Name)));
+        }
+    }
+
+    private static Change Updating(string node) => Change.Of(Verbs.Update, Subjects.Tunnel, "", node);
+
+    /// <summary>A new cluster needs no rounds. Nodes with settings that the record lacks are newer than the records, so they decide.</summary>
+    private static async Task<TunnelRecord?> BeginAsync(ClusterScope scope, INode node, bool hasSettings)
+    {
+        TunnelState state;
+        if (hasSettings)
+            state = TunnelFiles.StateIn(await node.MustRunAsync(scope.CancellationToken, "cat", TunnelFiles.SettingsPath));
+        else if (scope.Plan.Spec.Network.UsesWireGuard() && !(await scope.NodesAsync()).Any(row => row.WasConfigured()))
+            state = TunnelState.On;
+        else
+            return null;
+
+        var first = new TunnelRecord(state with { Rotation = TunnelRecord.LastRotation(scope) });
+        return await TunnelRecord.ChangeAsync(scope, stored => stored.IsUnused && !state.IsOff ? first : stored);
+    }
+
+    private static async Task<Progress> AddAsync(ClusterScope scope, string name)
+    {
+        if (scope.Preview is null && scope.Context.GetProperty<bool>(IsPeerProperty))
+            return Progress.Done;
+
+        var update = await UpdateOthersAsync(scope, Change.Of(Verbs.Add, Subjects.Peer, name), newNode: name);
+        if (scope.Preview is not null)
+            return Progress.Done;
+
+        ThrowIfFailed(update, name);
+        var mesh = await Mesh.ReadAsync(scope);
+        var silent = mesh.Nodes.FirstOrDefault(node => node.IsInService && update.Failures.ContainsKey(node.Name));
+        if (silent is not null && new StepTimer(scope.Context, WaitsForPeersProperty).Measure() < PatienceWithOthers)
+            return Progress.NotYet($"Node '{silent.Name}' lacks the WireGuard key of '{name}'");
+
+        await StopWaitingAsync(scope, update);
+        scope.Context.SetProperty(IsPeerProperty, true);
+        return Progress.Done;
+    }
+
+    /// <summary>Other new machines get their keys too, so that the nodes in service are updated once for all of them.</summary>
+    private static async Task<MeshUpdate> UpdateOthersAsync(ClusterScope scope, Change change, string? newNode = null)
+    {
+        var update = new MeshUpdate(scope);
+        await scope.ChangeAsync([change], () => update.RunAsync(IsChosen));
+        if (scope.Preview is not null)
+            scope.Preview.Part<PlannedTunnels>().AreAllNodesUpdated = true;
+        return update;
+
+        bool IsChosen(Mesh mesh, MeshNode node) =>
+            node.Name == newNode || (!mesh.HasMissed(node) && (node.IsInService || node.Peer is not null || newNode is not null));
+    }
+
+    private static async Task StopWaitingAsync(ClusterScope scope, MeshUpdate update)
+    {
+        if (update.Failures.IsEmpty)
+            return;
+
+        var mesh = await Mesh.ReadAsync(scope);
+        foreach (var node in mesh.Nodes.Where(node => node.IsInService && update.Failures.ContainsKey(node.Name)))
+        {
+            await TunnelRecord.ChangeAsync(scope, record => record.With(node.Name, peer => peer with { Missed = mesh.Digest }));
+            scope.Warn($"Node '{node.Name}' has missed a change of WireGuard's peers. {update.Failures[node.Name]} "
+                + $"A server updates it when it returns, and so does `masterplan bootstrap {scope.Cluster}`.");
+        }
+    }
+
+    /// <summary>Compares a node in service with the records, and corrects it.</summary>
+    private static async Task RestoreAsync(ClusterScope scope, INode node)
+    {
+        if (scope.Preview?.Part<PlannedTunnels>().AreAllNodesUpdated == true)
+            return;
+
+        var before = await Mesh.ReadAsync(scope.Until(scope.CancellationToken));
+        var report = await TunnelReport.ReadAsync(node, scope.CancellationToken);
+        if (before.Find(node.Name) is not { } own || before.FaultOf(own, report) is null)
+            return;
+
+        await scope.ChangeAsync([Updating(node.Name)], async () =>
+        {
+            var update = new MeshUpdate(scope);
+            await TunnelRecord.ChangeAsync(scope, record => record.With(node.Name, peer => peer with { Applied = "" }));
+            await update.RunAsync((mesh, other) => other.Name == node.Name || (mesh.Digest != before.Digest && other.IsInService));
+            ThrowIfFailed(update, node.Name);
+        });
+    }
+
+    private static void ThrowIfFailed(MeshUpdate update, string name)
+    {
+        if (update.Failures.TryGetValue(name, out var failure))
+            throw new NodeException($"Node '{name}' has no tunnel. {failure}", isTransient: true);
+    }
+
+    private static async Task<bool> AnswersAsync(ClusterScope scope, MeshNode peer)
+    {
+        var answer = await Observed.ReadAsync(scope, $"Node '{peer.Name}'", PatienceOfSchedule, async own =>
+        {
+            await using var node = await own.OpenAsync(peer.Machine);
+            return await TunnelReport.ReadAsync(node, own.CancellationToken);
+        });
+        return answer.Value is not null;
+    }
+}
