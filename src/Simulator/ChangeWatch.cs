@@ -21,7 +21,7 @@ internal sealed class ChangeWatch : IChangeWatcher
     private static bool Disrupts(ChangeData change) =>
         ChangeStakes.Of(change) > Stakes.None
         || change is { Verb: Verbs.Restart, Name: StaticPods.ApiServer or NodeUnits.Kubelet }
-        || change is { Verb: Verbs.Change, Kind: Subjects.Tunnel };
+        || change is { Kind: Subjects.Tunnel, Node: null };
 
     private Task ReachAsync(ClusterScope scope, IEnumerable<Change> changes, bool isAfter)
     {

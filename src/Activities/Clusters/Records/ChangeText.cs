@@ -131,8 +131,8 @@ internal static class ChangeText
         (Verbs.Link, _) => $"node '{change.Name}' to its instance",
         (Verbs.Taint, _) => $"node '{change.Name}' until its drain",
         (_, Subjects.Peer) => $"the WireGuard key of '{change.Name}' on all nodes",
-        (Verbs.Update, Subjects.Tunnel) => $"WireGuard on '{change.Node}'",
-        (_, Subjects.Tunnel) => $"WireGuard: every node {change.Name}",
+        (_, Subjects.Tunnel) when change.Node is null => $"WireGuard: every node {change.Name}",
+        (_, Subjects.Tunnel) => $"WireGuard on '{change.Node}'",
         (_, Subjects.Hook) => $"hook '{change.Name}' {change.Detail} the turn of '{change.Node}'",
         (_, Subjects.Command) => $"`{change.Name}` on '{change.Node}'",
         (_, Subjects.OperatingSystem) =>

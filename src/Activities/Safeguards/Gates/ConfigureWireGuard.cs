@@ -70,7 +70,7 @@ public sealed class ConfigureWireGuard : ClusterActivity, IPreviewed
         record.Previous is not null && (scope.Plan.Spec.Network.UsesWireGuard() || NextOf(scope, record.State) != record.Previous);
 
     private static Change ChangeOf(TunnelState before, TunnelState after) =>
-        Change.Of(Verbs.Change, Subjects.Tunnel, after.RoundFrom(before));
+        Change.Of(Verbs.Update, Subjects.Tunnel, after.RoundFrom(before));
 
     private static TunnelRecord Closed(TunnelRecord record) => record.State.IsOff ? new(TunnelState.Off) : record with { Previous = null };
 
