@@ -92,5 +92,8 @@ internal sealed record MeshNode(LedgerEntry Machine, string Address, bool IsInSe
 {
     public string Name => Machine.Name;
 
+    /// <summary>A machine gets its tunnel shortly before it is in service.</summary>
+    public bool HasJoined => IsInService || Peer is not null;
+
     public string? KeyOf(int tunnel) => Peer?.Keys.GetValueOrDefault(tunnel);
 }

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 
@@ -44,7 +45,7 @@ internal static class Peers
         await TunnelRecord.ChangeAsync(scope, stored => stored with { Peers = stored.Peers.Remove(name) });
     }
 
-    /// <summary>Updates the nodes that have missed a change of the peers, if they answer. A round is left to its run.</summary>
+    /// <summary>Updates the nodes that have missed a change of the peers, if they answer. It leaves rounds and teardowns alone.</summary>
     public static async Task CatchUpAsync(ClusterScope scope)
     {
         var record = await TunnelRecord.ReadAsync(scope);
@@ -53,6 +54,9 @@ internal static class Peers
 
         var mesh = await Mesh.ReadAsync(scope);
         var behind = mesh.Nodes.Where(node => node.IsInService && mesh.IsBehind(node)).ToList();
+        if (behind.Count == 0 || (await scope.ActiveRunsAsync()).Any(run => run.Footprint.Reach == Reach.Final))
+            return;
+
         var answers = await Task.WhenAll(behind.Select(node => AnswersAsync(scope, node)));
         var returned = behind.Where((_, index) => answers[index]).Select(node => node.Name).ToList();
         if (returned.Count > 0)
@@ -70,7 +74,7 @@ internal static class Peers
         TunnelState state;
         if (hasSettings)
             state = TunnelFiles.StateIn(await node.MustRunAsync(scope.CancellationToken, "cat", TunnelFiles.SettingsPath));
-        else if (scope.Plan.Spec.Network.UsesWireGuard() && !(await scope.NodesAsync()).Any(row => row.WasConfigured()))
+        else if (scope.Plan.Spec.Network.UsesWireGuard() && !(await scope.NodesAsync()).Any(row => row.ConfiguredAt is not null))
             state = TunnelState.On;
         else
             return null;
@@ -108,8 +112,11 @@ internal static class Peers
             scope.Preview.Part<PlannedTunnels>().AreAllNodesUpdated = true;
         return update;
 
-        bool IsChosen(Mesh mesh, MeshNode node) =>
-            node.Name == newNode || (!mesh.HasMissed(node) && (node.IsInService || node.Peer is not null || newNode is not null));
+        bool IsChosen(Mesh mesh, MeshNode node)
+        {
+            var isFirstOfItsBatch = mesh.Find(newNode ?? "") is { Peer: null };
+            return node.Name == newNode || ((node.HasJoined || isFirstOfItsBatch) && !mesh.HasMissed(node));
+        }
     }
 
     private static async Task StopWaitingAsync(ClusterScope scope, MeshUpdate update)
@@ -118,7 +125,7 @@ internal static class Peers
             return;
 
         var mesh = await Mesh.ReadAsync(scope);
-        foreach (var node in mesh.Nodes.Where(node => node.IsInService && update.Failures.ContainsKey(node.Name)))
+        foreach (var node in mesh.Nodes.Where(node => node.HasJoined && update.Failures.ContainsKey(node.Name)))
         {
             await TunnelRecord.ChangeAsync(scope, record => record.With(node.Name, peer => peer with { Missed = mesh.Digest }));
             scope.Warn($"Node '{node.Name}' has missed a change of WireGuard's peers. {update.Failures[node.Name]} "

@@ -84,7 +84,7 @@ public sealed class ConfigureWireGuard : ClusterActivity, IPreviewed
         await scope.ChangeAsync(isListed ? [] : [ChangeOf(before, after)], async () =>
         {
             var update = new MeshUpdate(scope);
-            await update.RunAsync(TakesPart);
+            await update.RunAsync((_, node) => node.HasJoined);
             ThrowIfAnyFailed(update);
         });
         scope.Context.SetProperty(ListedRoundProperty, $"{after}");
@@ -121,7 +121,7 @@ public sealed class ConfigureWireGuard : ClusterActivity, IPreviewed
             return Progress.Done;
 
         var update = new MeshUpdate(scope);
-        var reports = await update.ReportsAsync(mesh.Nodes.Where(node => TakesPart(mesh, node)));
+        var reports = await update.ReportsAsync(mesh.Nodes.Where(node => node.HasJoined));
         ThrowIfAnyFailed(update);
         var (one, other) = mesh.Unconnected(mesh.State.Newest, reports).FirstOrDefault();
         if (one is null)
@@ -130,8 +130,6 @@ public sealed class ConfigureWireGuard : ClusterActivity, IPreviewed
         var port = NetworkRules.WireGuardPortOf(mesh.State.Newest);
         return Progress.NotYet($"WireGuard has no handshake between '{one}' and '{other}', on UDP port {port}");
     }
-
-    private static bool TakesPart(Mesh mesh, MeshNode node) => node.IsInService || node.Peer is not null;
 
     private static void ThrowIfAnyFailed(MeshUpdate update)
     {
