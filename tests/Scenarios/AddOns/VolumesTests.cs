@@ -1,7 +1,9 @@
 using System.Security.Cryptography;
 using System.Text;
+using Masterplan.Exoscale.BlockStorage;
 using Masterplan.Exoscale.Operations;
 using Masterplan.Rehearsals.Harness;
+using Masterplan.Scenarios.WorstDay;
 
 namespace Masterplan.Scenarios.AddOns;
 
@@ -31,6 +33,22 @@ public sealed class VolumesTests
         """;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task A_plan_lists_the_detachment_of_a_volume_that_is_still_being_attached()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(stage.Spec(1, 2, AddOns));
+        await stage.KubectlSucceedsAsync($"apply -f {stage.Write(Workloads.Database)}");
+        using var cloud = stage.Cloud();
+        await stage.UntilAsync(async () => await cloud.BlockStorage.ListAsync(Token) is [{ State: VolumeState.Attaching }]);
+
+        var plan = await stage.SucceedAsync("teardown demo --dry-run");
+
+        plan.Steps().ShouldContain(step => step.Contains("Stopping instance"));
+        plan.Steps().ShouldContain(step => step.Contains("Detaching volume"));
+    }
 
     [Fact]
     [Trait("Needs", "system")]

@@ -42,7 +42,7 @@ public sealed class AimTests
 
         broken.ShouldBeNull(broken?.Told());
         var count = setup.Tally.Counts.ShouldHaveSingleItem();
-        (count.Ran, count.Succeeded).ShouldBe((24, 24));
+        (count.Ran, count.Succeeded).ShouldBe((28, 28));
         count.Struck.ShouldBe(
             ["Unmark", "FindSpares", "CordonSpares", "CordonSpare", "RemoveSpares", "ForgetSpares"],
             ignoreOrder: true);

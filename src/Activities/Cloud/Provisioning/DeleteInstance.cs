@@ -191,7 +191,10 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
             return null;
         var volumes = (await scope.Cloud.BlockStorage.ListAsync(scope.CancellationToken))
             .Where(volume => volume.Instance?.Id == instance.Id).ToList();
-        var attached = volumes.Where(volume => volume.State == VolumeState.Attached).ToList();
+
+        // A run waits for an attachment to end, and then detaches that volume too.
+        var attached = volumes.FindAll(volume =>
+            volume.State == VolumeState.Attached || (volume.State == VolumeState.Attaching && scope.Preview is not null));
         if (volumes.Count == 0)
             return null;
         if (attached.Count == 0 || instance.State == InstanceState.Stopping)
