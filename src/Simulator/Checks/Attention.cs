@@ -14,6 +14,7 @@ internal sealed class Attention(Scene scene)
 
     private static readonly TimeSpan UntilShown = TimeSpan.FromMinutes(30);
     private Dictionary<Illness, DateTimeOffset> _illSince = [];
+    private readonly Dictionary<string, DateTimeOffset> _cordonedAt = [];
     private DateTimeOffset _apiAwayAt;
 
     public async Task CheckAsync()
@@ -42,17 +43,25 @@ internal sealed class Attention(Scene scene)
             var isPlanned = scene.Plan.AllNodes.Any(node => node.Name == name);
             var isOverdue = scene.Now - since > limit && scene.Now - scene.LastOutage > limit;
             var machine = nodes.FirstOrDefault(node => node.Name == name);
+            if (machine is { IsCordoned: true, HasOurCordon: false })
+                _cordonedAt[name] = scene.Now;
 
             // Without an API, only the machines of masters are known to have failed.
             var isLostMaster = machine is { IsUp: false } && scene.IsMaster(machine);
             isOverdue &= isLostMaster || scene.Now - _apiAwayAt > limit;
-            if (isPlanned && isOverdue && !WasReported(name, since) && NeedsCare(machine))
+            if (isPlanned && isOverdue && !WasReported(name, since) && NeedsCare(machine, limit))
                 BreakCare(name, since);
         }
     }
 
-    private bool NeedsCare(NodeState? node) =>
-        node is null || !(scene.IsWell(node) || scene.Excuses.Allow(Excuse.PersonsCordon, node.IsCordoned && !node.HasOurCordon));
+    private bool NeedsCare(NodeState? node, TimeSpan limit)
+    {
+        if (node is null)
+            return true;
+
+        var wasCordoned = scene.Now - _cordonedAt.GetValueOrDefault(node.Name) <= limit;
+        return !scene.IsWell(node) && !scene.Excuses.Allow(Excuse.PersonsCordon, wasCordoned);
+    }
 
     /// <summary>
     /// The incident of a suspended run does not count, because it proves no attempt at a repair.

@@ -31,7 +31,7 @@ internal sealed record Excuse(string Name, string Reason)
         "work-without-window", "The repair of a master, an upgrade after its soak and a trigger of the spec wait only for freezes.");
 
     public static Excuse PersonsCordon { get; } =
-        new("persons-cordon", "A node that a person has cordoned is not repaired.");
+        new("persons-cordon", "A node that a person has cordoned is not repaired, so its time to be repaired begins with the uncordon.");
 
     public static Excuse GatheredDns { get; } =
         new("gathered-dns", "A user's workflow beside the operation has gathered CoreDNS on one node.");
