@@ -95,12 +95,45 @@ public sealed class InterlockTests(RealCluster cluster) : RealTests(cluster)
         await Cluster.ShouldHaveServedAsync();
     }
 
+    /// <summary>A pod that does not end holds the drain until the worker that took the page has died. Requests fail from then on.</summary>
+    [RealFact]
+    public async Task Drained_worker_stays_while_the_worker_with_its_pods_is_down()
+    {
+        var token = TestContext.Current.CancellationToken;
+        await Cluster.BuildOnceAsync();
+        var drained = await Cluster.KubectlAsync("get", "pods", "--selector=app=hello", "-o", "jsonpath={.items[0].spec.nodeName}");
+        var taker = Lab.Cloud.Nodes.Single(node => node.Machine.Name.Contains("-worker-") && node.Machine.Name != drained).Machine;
+        await AddSlowPodAsync(drained);
+        using var cloud = Lab.Cloud.OpenApi();
+
+        using var run = Lab.Start("worker-remove", Name, "--node", drained, "--yes");
+        await run.UntilAsync(line => line.Says("default/slow") && line.Says("leaving"));
+        await Wait.UntilAsync(async () => await ReadyPagesAsync() == taker.Name, () => "The page has not moved.");
+        await Cluster.ShouldHaveServedAsync();
+        await cloud.Instances.StopAsync(taker.Id, token);
+        await Wait.UntilAsync(async () => await ReadyPagesAsync() == "", () => "The page is still ready.");
+        await Cluster.KubectlAsync("delete", "pod", "slow", "--force", "--grace-period=0");
+
+        await run.UntilAsync(line => line.Says($"'{drained}' is kept until its pods run elsewhere"));
+        Lab.Cloud.Node(drained).IsOn.ShouldBeTrue();
+        await Wait.UntilAsync(async () => await cloud.Instances.FindAsync(taker.Id, token) is { State: InstanceState.Stopped }, () => "It still runs.");
+        await cloud.Instances.StartAsync(taker.Id, token);
+
+        (await run.EndAsync()).ShouldExitWith(0);
+        await Lab.RunAsync("bootstrap", Name, "--spec", await SpecWithAsync([]));
+        await Cluster.Witness.TakeRequestsAsync();
+
+        async Task<string> ReadyPagesAsync() => (await Cluster.KubectlAsync(
+            "get", "endpointslices", "--selector=kubernetes.io/service-name=hello",
+            "-o", "jsonpath={.items[*].endpoints[?(@.conditions.ready==true)].nodeName}")).Trim();
+    }
+
     /// <summary>A pod that does not end holds the drain of the first master. The stop of the second one costs some requests to the API.</summary>
     private async Task StopSecondMasterDuringAsync(params string[] command)
     {
         var token = TestContext.Current.CancellationToken;
         await Cluster.BuildOnceAsync();
-        await AddSlowPodAsync();
+        await AddSlowPodAsync(First);
         using var cloud = Lab.Cloud.OpenApi();
         var second = Lab.Cloud.Node(Second).Machine.Id;
 
@@ -126,10 +159,10 @@ public sealed class InterlockTests(RealCluster cluster) : RealTests(cluster)
         return Wait.UntilAsync(() => Cluster.Witness.Writes.Count(write => write.Began > since) > 10, () => "The API accepts no write.");
     }
 
-    private async Task AddSlowPodAsync()
+    private async Task AddSlowPodAsync(string node)
     {
         var spec = JsonNode.Parse(await Cluster.KubectlAsync("get", "deployment", "hello", "-o", "jsonpath={.spec.template.spec}"))!;
-        (spec["nodeName"], spec["terminationGracePeriodSeconds"]) = (First, 600);
+        (spec["nodeName"], spec["terminationGracePeriodSeconds"]) = (node, 600);
         spec["containers"]![0]!["lifecycle"] = JsonNode.Parse("""{"preStop": {"sleep": {"seconds": 600}}}""");
         var file = Path.Combine(Lab.Cloud.Folder, "slow.json");
         await File.WriteAllTextAsync(file, $$"""
