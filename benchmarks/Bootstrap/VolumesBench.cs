@@ -14,21 +14,23 @@ internal static class VolumesBench
 
     public static Command Create()
     {
-        var command = new Command("volumes", "A backup of 100 volumes, over one of 10.")
+        var command = new Command("volumes", "A backup of 100 volumes, over one of 10, or over that of another build.")
         {
-            Executable, Alternation.Rounds, Report.Json,
+            Executable, Alternation.Against, Alternation.Rounds, Report.Json,
         };
         command.SetAction(async parsed =>
         {
             Environment.SetEnvironmentVariable("MASTERPLAN_LARGE_QUOTAS", "1");
             await using var large = new MeasuredProgram(parsed.GetRequiredValue(Executable), new(1, 3));
-            await using var small = new MeasuredProgram(parsed.GetRequiredValue(Executable), new(1, 3));
+            var other = parsed.GetValue(Alternation.Against);
+            var (volumes, limit) = other is null ? (10, 12) : (100, 1.1);
+            await using var compared = new MeasuredProgram(other ?? parsed.GetRequiredValue(Executable), new(1, 3));
             await BuildAsync(large, 100);
-            await BuildAsync(small, 10);
+            await BuildAsync(compared, volumes);
 
             var rounds = parsed.GetValue(Alternation.Rounds);
-            var rows = await Alternation.CompareAsync((large, 100), (small, 10), rounds, CostsAsync);
-            Report.Write(rows.WithLimit(Duration, 12), parsed.GetValue(Report.Json));
+            var rows = await Alternation.CompareAsync((large, 100), (compared, volumes), rounds, CostsAsync);
+            Report.Write(rows.WithLimit(Duration, limit), parsed.GetValue(Report.Json));
         });
         return command;
     }
