@@ -61,7 +61,7 @@ internal sealed record Excuse(string Name, string Reason)
         new("restored-objects", "A restore finds the objects of its backup, which its plan cannot read.");
 
     public static Excuse MovedPods { get; } =
-        new("moved-pods", "The scheduler chooses the nodes of evicted pods, and so their later evictions and extra replicas.");
+        new("moved-pods", "The scheduler chooses the nodes of evicted and waiting pods, and so their later evictions and extra replicas.");
 
     public static IReadOnlyList<Excuse> All { get; } =
         [.. typeof(Excuse).GetProperties().Where(one => one.PropertyType == typeof(Excuse)).Select(one => (Excuse)one.GetValue(null)!)];

@@ -77,14 +77,17 @@ internal sealed class Plans
             Keep(Excuse.StoppedMaster, change => IsOfOtherMachine(change, replaced));
         if (plan.Unreached.Count > 0)
             Keep(Excuse.UnreachedPlace, IsReached);
+        if (recorded.Exists(change => SpreadsWaitingPods(planned, change.Data)))
+            Keep(Excuse.MovedPods, change => !SpreadsWaitingPods(planned, change));
 
         return PlanComparison.Differences(plan, recorded, IsPassing, _scene.Excuses).FirstOrDefault();
 
         void Keep(Excuse excuse, Func<ChangeData, bool> isCompared)
         {
-            _scene.Excuses.Allow(excuse, PlanComparison.Differences(plan, recorded, IsPassing).Any());
+            var before = PlanComparison.Differences(plan, recorded, IsPassing).Count();
             recorded = recorded.FindAll(change => isCompared(change.Data));
             plan = plan with { Steps = [.. plan.Steps.Where(step => isCompared(step.Data))] };
+            _scene.Excuses.Allow(excuse, PlanComparison.Differences(plan, recorded, IsPassing).Count() < before);
         }
 
         bool IsReached(ChangeData change) => Subjects.ChangeKindOf(change.Kind) == ChangeKind.Api
@@ -95,6 +98,11 @@ internal sealed class Plans
             ? !planned.PodsAfter.Contains(pod)
             : !planned.PodsBefore.Contains(pod);
     }
+
+    /// <summary>Replicas that wait for a node all start on the first worker that is ready, unless a second one is ready in time.</summary>
+    private static bool SpreadsWaitingPods(Planned planned, ChangeData change) =>
+        change is { Verb: Verbs.Evict, Kind: Subjects.AddOn }
+        && !planned.PodsBefore.Any(pod => pod.Contains($"/{change.Name}-", StringComparison.Ordinal));
 
     private static bool IsOfOtherMachine(ChangeData change, List<string> replaced) =>
         (change.Kind == Subjects.Instance || change.Verb == Verbs.Reboot) && !replaced.Contains(change.Name);
