@@ -31,7 +31,7 @@ internal sealed record Excuse(string Name, string Reason)
         "work-without-window", "The repair of a master, an upgrade after its soak and a trigger of the spec wait only for freezes.");
 
     public static Excuse PersonsCordon { get; } =
-        new("persons-cordon", "A node that a person has cordoned is not repaired.");
+        new("persons-cordon", "A node that a person has cordoned is not repaired, so its time to be repaired begins with the uncordon.");
 
     public static Excuse GatheredDns { get; } =
         new("gathered-dns", "A user's workflow beside the operation has gathered CoreDNS on one node.");
@@ -61,7 +61,7 @@ internal sealed record Excuse(string Name, string Reason)
         new("restored-objects", "A restore finds the objects of its backup, which its plan cannot read.");
 
     public static Excuse MovedPods { get; } =
-        new("moved-pods", "The scheduler chooses the nodes of evicted pods, and so their later evictions and extra replicas.");
+        new("moved-pods", "The scheduler chooses the nodes of evicted and waiting pods, and so their later evictions and extra replicas.");
 
     public static Excuse MissedPeer { get; } =
         new("missed-peer", "A node that was away while a machine joined lacks that machine's WireGuard key until it has caught up.");
