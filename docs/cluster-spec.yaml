@@ -156,6 +156,9 @@ network:
   # An existing private network of Exoscale with DHCP, over which the nodes reach each other. Empty: they use their
   # public addresses. It cannot be changed for existing clusters.
   private: ""
+  # How pod traffic between nodes is encrypted: none or wireguard. A running cluster changes it in rounds, without
+  # losing a packet.
+  encryption: none
   # The pods' addresses; each node takes a /24 of it.
   podCidr: 10.244.0.0/16
   # flannel version.

@@ -4,7 +4,8 @@ using Masterplan.Activities.Records;
 namespace Masterplan.Activities.Health;
 
 /// <summary>The reports are those of the nodes that have answered.</summary>
-internal sealed record TunnelReading(Mesh Mesh, IReadOnlyDictionary<string, TunnelReport> Reports, IReadOnlyDictionary<string, string> Failures)
+internal sealed record TunnelReading(
+    Mesh Mesh, IReadOnlyDictionary<string, TunnelReport> Reports, IReadOnlyDictionary<string, string> Failures)
 {
     /// <summary>Null for a cluster that neither has WireGuard nor asks for it.</summary>
     public static async Task<TunnelReading?> ReadAsync(ClusterScope scope, ClusterSnapshot snapshot)

@@ -16,7 +16,7 @@ internal static partial class TriggerRules
         "add-on", "api", "api-endpoints", "api-service", "authorities", "check", "clock", "cloud", "cni", "csi-node",
         "disk", "etcd", "files", "ingress-conflict", "keys", "machine", "node", "objects", "pod", "pressure",
         "quorum", "reboot", "ssh", "surplus", "sysctl", "traffic", "unbuilt", "unit", "unreplaced", "usage",
-        "version", "vitals", "volume-claim", "webhook",
+        "version", "vitals", "volume-claim", "webhook", "wireguard",
     ];
 
     public static IEnumerable<ConfigurationFault> Faults(IReadOnlyList<TriggerSpec> triggers)

@@ -38,7 +38,9 @@ internal sealed class TunnelRule : IHealthRule
         var cause = isWanted && !record.State.IsRequired
             ? "The spec asks for WireGuard, but pod traffic may still leave the nodes in plain text."
             : "A change of WireGuard has not finished its rounds.";
-        return encryption.Fails("WireGuard differs from the spec", cause).AdviseCommand($"bootstrap {snapshot.Cluster}", "finishes the change");
+        return encryption
+            .Fails("WireGuard differs from the spec", cause)
+            .AdviseCommand($"bootstrap {snapshot.Cluster}", "finishes the change");
     }
 
     private static IEnumerable<Condition> OfNodes(ClusterSnapshot snapshot, TunnelReading reading)

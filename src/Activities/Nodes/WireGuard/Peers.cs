@@ -5,7 +5,7 @@ using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Nodes.WireGuard;
 
-/// <summary>Keeps WireGuard's peers right while machines come and go. A node that is away blocks none of this, and catches up later.</summary>
+/// <summary>Keeps WireGuard's peers right while machines come and go. A node that is away blocks nothing, and catches up.</summary>
 internal static class Peers
 {
     private const string IsPeerProperty = "IsPeer";
@@ -68,7 +68,7 @@ internal static class Peers
 
     private static Change Updating(string node) => Change.Of(Verbs.Update, Subjects.Tunnel, "", node);
 
-    /// <summary>A new cluster needs no rounds. Nodes with settings that the record lacks are newer than the records, so they decide.</summary>
+    /// <summary>A new cluster needs no rounds. A node with settings that the record lacks is newer than the records.</summary>
     private static async Task<TunnelRecord?> BeginAsync(ClusterScope scope, INode node, bool hasSettings)
     {
         TunnelState state;

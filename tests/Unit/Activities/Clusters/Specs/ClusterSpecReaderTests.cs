@@ -69,7 +69,7 @@ public sealed class ClusterSpecReaderTests
     [Theory]
     [InlineData("colour: red", "colour: No such field; known here: access, addOns, artifacts, backup, charts, etcd, health, helmVersion, hooks, images, kubernetes, maintenance, manifests, masters, name, network, operatingSystem, protected, repair, secondPerson, settingsVersion, triggers, workerPools, workers, zone.")]
     [InlineData("mastres: {count: 3}", "mastres: No such field. Did you mean 'masters'?")]
-    [InlineData("network: {mtu: 1400}", "network.mtu: No such field; known here: cniPluginsVersion, flannelCniPluginVersion, flannelVersion, plugin, podCidr, private, vxlanPort.")]
+    [InlineData("network: {mtu: 1400}", "network.mtu: No such field; known here: cniPluginsVersion, encryption, flannelCniPluginVersion, flannelVersion, plugin, podCidr, private, vxlanPort.")]
     [InlineData("masters: 3", "masters: Expected a mapping, found a text.")]
     [InlineData("zone: [a, b]", "zone: Expected a single value, found a list.")]
     [InlineData("access: {apiCidrs: 0.0.0.0/0}", "access.apiCidrs: Expected a list of texts, found a text.")]

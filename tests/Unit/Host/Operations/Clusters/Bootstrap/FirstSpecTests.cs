@@ -46,18 +46,20 @@ public sealed class FirstSpecTests
     }
 
     [Theory]
-    [InlineData("", "warning")]
-    [InlineData("backend", "ok")]
-    [InlineData("no: #1", "ok")]
-    public void The_spec_and_the_doctor_say_that_pod_traffic_is_not_encrypted(string network, string status)
+    [InlineData("trial", "", "warning", "is not encrypted")]
+    [InlineData("trial", "backend", "ok", "is not encrypted")]
+    [InlineData("production", "", "ok", "is encrypted")]
+    [InlineData("production", "backend", "ok", "is encrypted")]
+    [InlineData("production", "no: #1", "ok", "is encrypted")]
+    public void The_doctor_says_whether_a_preset_encrypts_pod_traffic(string preset, string network, string status, string text)
     {
-        var first = new FirstSpec("no") { Preset = FirstSpec.Production, PrivateNetwork = network };
+        var first = new FirstSpec("no") { Preset = preset, PrivateNetwork = network };
 
         var line = DoctorLine.Of(NetworkCheck.Of(first.Check(), isBuilt: false));
 
         (first.Check().Network.Private, line.Status).ShouldBe((network, status));
-        first.Yaml.ShouldContain("not encrypted");
-        line.Message.ShouldContain("not encrypted");
+        first.Check().Network.UsesWireGuard().ShouldBe(preset == FirstSpec.Production);
+        line.Message.ShouldContain(text);
     }
 
     [Fact]

@@ -34,7 +34,7 @@ public sealed class SelftestRequestTests
     public void Spec_of_production_lends_nothing_that_belongs_to_that_cluster()
     {
         var production = new FirstSpec("prod") { Preset = FirstSpec.Production, Zone = "de-fra-1" }.WithNetworks("203.0.113.7");
-        var yaml = production.Yaml + "\nnetwork: {private: backend}\nworkerPools: [{name: web, count: 9}]";
+        var yaml = (production with { PrivateNetwork = "backend" }).Yaml + "\nworkerPools: [{name: web, count: 9}]";
 
         var spec = ClusterSpecReader.Read(Read(new(yaml), isRehearsal: false).Spec, Name);
 
