@@ -40,10 +40,13 @@ internal sealed partial class ClusterObserver(ClusterScope scope)
         var cloud = await listing;
         snapshot = snapshot with { Instances = cloud.Instances, Absent = cloud.Absent };
 
-        var asking = OverSshAsync(parts, snapshot);
+        var pods = parts.HasFlag(SnapshotParts.Drift)
+            ? ReadApiAsync("The pods", PodList.ReadAsync)
+            : Task.FromResult(default(Observed<IReadOnlyList<V1Pod>>));
+        var asking = OverSshAsync(parts, snapshot, pods);
         var reading = OverHttpAsync(parts, snapshot);
         var comparing = parts.HasFlag(SnapshotParts.Drift)
-            ? DriftReading.ReadAsync(scope, this, snapshot, asking)
+            ? DriftReading.ReadAsync(scope, this, snapshot, asking, pods)
             : Task.FromResult(snapshot.Drift);
         var usage = TestUsageAsync(parts, snapshot);
         await Task.WhenAll(asking, reading, comparing, usage);
@@ -168,7 +171,8 @@ internal sealed partial class ClusterObserver(ClusterScope scope)
         scope.Service<IKubernetesClients>().At(scope.Cluster, address, scope.Plan.Spec.Kubernetes.ApiPort);
 
     /// <summary>A machine runs one command at a time, so these parts would use up each other's deadlines.</summary>
-    private async Task<ClusterSnapshot> OverSshAsync(SnapshotParts parts, ClusterSnapshot snapshot)
+    private async Task<ClusterSnapshot> OverSshAsync(
+        SnapshotParts parts, ClusterSnapshot snapshot, Task<Observed<IReadOnlyList<V1Pod>>> pods)
     {
         if (scope.FindService<INodeConnector>() is null)
             return snapshot;
@@ -182,12 +186,12 @@ internal sealed partial class ClusterObserver(ClusterScope scope)
         if (parts.HasFlag(SnapshotParts.Etcd))
             snapshot = snapshot with { Etcd = await EtcdReading.ReadAllAsync(scope, snapshot) };
         if (parts.HasFlag(SnapshotParts.Traffic))
-            snapshot = snapshot with { Traffic = await ProbeAsync(snapshot) };
+            snapshot = snapshot with { Traffic = await ProbeAsync(snapshot, (await pods).Value) };
 
         return snapshot;
     }
 
-    private Task<Observed<TrafficReading>> ProbeAsync(ClusterSnapshot snapshot)
+    private Task<Observed<TrafficReading>> ProbeAsync(ClusterSnapshot snapshot, IReadOnlyList<V1Pod>? pods)
     {
         var mute = snapshot.Machines.Keys.Where(node => snapshot.FactsOf(node) is null);
         var nodes = (snapshot.Nodes.Value?.Values ?? [])
@@ -195,9 +199,8 @@ internal sealed partial class ClusterObserver(ClusterScope scope)
             .ExceptBy(mute, node => node.Name())
             .ToList();
         var focus = Focus is [var only] ? only : null;
-        var visits = snapshot.Parts.HasFlag(SnapshotParts.Usage);
-        return ReadApiAsync("The traffic",
-            (own, api) => TrafficProbe.RunAsync(own, api, nodes, focus, visits));
+        var request = new TrafficRequest(nodes, focus) { HasVisits = snapshot.Parts.HasFlag(SnapshotParts.Usage), Pods = pods };
+        return ReadApiAsync("The traffic", (own, api) => TrafficProbe.RunAsync(own, api, request));
     }
 
     private Task<Observed<IReadOnlyList<TrafficPath>>> TestUsageAsync(
@@ -211,6 +214,7 @@ internal sealed partial class ClusterObserver(ClusterScope scope)
         {
             Held = snapshot.Held,
             Masters = snapshot.ReadyApiServers,
+            TriesCommands = parts.HasFlag(SnapshotParts.Drift),
             ReadyNodes = [.. nodes.Where(node => snapshot.IsReady(node) && !snapshot.IsAbsent(node))],
         }.RunAsync());
     }

@@ -136,7 +136,10 @@ internal enum SnapshotParts
     Traffic = 32,
     Checks = 64,
 
-    /// <summary>It needs the nodes, the cloud and the machines. No gate or soak reads it.</summary>
+    /// <summary>
+    /// It needs the nodes, the cloud and the machines. No gate or soak reads it.
+    /// It also adds the tests of rotating samples, which no baseline could be compared with.
+    /// </summary>
     Drift = 1024,
 
     /// <summary>Active runs, and what earlier runs have recorded.</summary>

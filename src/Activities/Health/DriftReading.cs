@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.AddOns;
 using Masterplan.Activities.Health.Usage;
 using Masterplan.Activities.Kubernetes;
@@ -27,6 +28,8 @@ internal sealed record DriftReading
 
     public Observed<IReadOnlyList<UnboundClaim>> UnboundClaims { get; init; }
 
+    public Observed<IReadOnlyList<ObjectReport>> Reports { get; init; }
+
     /// <summary>Only the nodes that answer over SSH.</summary>
     public IReadOnlyList<NodeInspection> Nodes { get; init; } = [];
 
@@ -39,7 +42,11 @@ internal sealed record DriftReading
 
     /// <summary>The nodes are inspected once the other readings over SSH have ended.</summary>
     public static async Task<DriftReading> ReadAsync(
-        ClusterScope scope, ClusterObserver observer, ClusterSnapshot snapshot, Task<ClusterSnapshot> overSsh)
+        ClusterScope scope,
+        ClusterObserver observer,
+        ClusterSnapshot snapshot,
+        Task<ClusterSnapshot> overSsh,
+        Task<Observed<IReadOnlyList<V1Pod>>> pods)
     {
         var runs = await ChangingRunsAsync(scope);
         if (runs.Find(run => !run.IsQuiet) is { } working)
@@ -50,7 +57,7 @@ internal sealed record DriftReading
             return new()
             {
                 Cloud = new(null, reason), Objects = new(null, reason), ApiSlices = new(null, reason), Nodes = [.. nodes],
-                IngressConflicts = new(null, reason), UnboundClaims = new(null, reason),
+                IngressConflicts = new(null, reason), UnboundClaims = new(null, reason), Reports = new(null, reason),
             };
         }
 
@@ -62,6 +69,7 @@ internal sealed record DriftReading
             Pending = pending,
             IngressConflicts = await observer.ReadApiAsync("The Ingresses", IngressConflict.FindAllAsync),
             UnboundClaims = await observer.ReadApiAsync("The claims", UnboundClaim.FindAllAsync),
+            Reports = await ReadReportsAsync(observer, snapshot, await pods),
             Nodes = await NodeInspection.ReadAllAsync(scope, await overSsh),
             Cloud = await cloud,
             Objects = await objects,
@@ -91,6 +99,16 @@ internal sealed record DriftReading
            from item in addOn.Render(plan)
            select new OwnedItem(addOn.Name, ObjectPath.Of(item)),
     ];
+
+    private static async Task<Observed<IReadOnlyList<ObjectReport>>> ReadReportsAsync(
+        ClusterObserver observer, ClusterSnapshot snapshot, Observed<IReadOnlyList<V1Pod>> pods)
+    {
+        if (pods.Value is null)
+            return new(null, pods.Reason);
+
+        return await observer.ReadApiAsync(
+            "The cluster's objects", (own, api) => ObjectReports.FindAllAsync(own, api, snapshot, pods.Value));
+    }
 
     private static async Task<Observed<CloudState>> ReadCloudAsync(
         ClusterScope scope, KubernetesApi? api, ClusterSnapshot snapshot)

@@ -119,6 +119,27 @@ public sealed class KubernetesApi(string server, HttpClient http) : IDisposable
         while (next.Length > 0);
     }
 
+    /// <summary>Reads a long list in pages, and keeps only what the function takes from each item.</summary>
+    internal async Task<List<T>> ExtractAsync<T>(string query, Func<JsonElement, T> extract, CancellationToken cancellationToken)
+    {
+        var (items, next) = (new List<T>(), "");
+        do
+        {
+            var url = $"{query}&limit=1000&continue={Uri.EscapeDataString(next)}";
+            using var response = await http.GetAsync(url, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
+            if (!response.IsSuccessStatusCode)
+                await TextAsync(response, $"Reading '{query}'", cancellationToken);
+
+            await using var body = await response.Content.ReadAsStreamAsync(cancellationToken);
+            using var page = await JsonDocument.ParseAsync(body, default, cancellationToken);
+            items.AddRange(page.RootElement.GetProperty("items").EnumerateArray().Select(extract));
+            next = page.RootElement.GetProperty("metadata").TryGetProperty("continue", out var token) ? $"{token}" : "";
+        }
+        while (next.Length > 0);
+
+        return items;
+    }
+
     /// <summary>A continuation expires after five minutes, or with a compaction. The list must then begin again.</summary>
     private async Task<JsonObject?> PageAsync(string path, CancellationToken cancellationToken)
     {
@@ -175,6 +196,22 @@ public sealed class KubernetesApi(string server, HttpClient http) : IDisposable
         request.Headers.TryAddWithoutValidation(header.Name, header.Value);
         using var response = await http.SendAsync(request, cancellationToken);
         return await TextAsync(response, $"Reading '{path}'", cancellationToken);
+    }
+
+    /// <summary>Hangs up once the server has accepted the request. With a protocol, it asks for an upgrade to streams.</summary>
+    internal async Task KnockAsync(HttpMethod method, string path, CancellationToken cancellationToken, string? protocol = null)
+    {
+        using var request = new HttpRequestMessage(method, path);
+        if (protocol is not null)
+        {
+            request.Headers.Connection.Add("Upgrade");
+            request.Headers.Upgrade.Add(new("SPDY", "3.1"));
+            request.Headers.Add("X-Stream-Protocol-Version", protocol);
+        }
+
+        using var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
+        if (!response.IsSuccessStatusCode && response.StatusCode != HttpStatusCode.SwitchingProtocols)
+            await TextAsync(response, $"Requesting '{path}'", cancellationToken);
     }
 
     /// <summary>For a kind that is answered and not stored, such as a review. Returns its status.</summary>

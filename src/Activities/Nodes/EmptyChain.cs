@@ -17,9 +17,9 @@ internal sealed partial record EmptyChain(string Container, string Name, string 
     ];
 
     /// <summary>A new kube-proxy writes the chains that it does not find, and other Services keep their rules.</summary>
-    public static IEnumerable<string> RemedyFor(IEnumerable<EmptyChain> chains) => chains
+    public static IEnumerable<string> RemedyFor(IReadOnlyList<EmptyChain> chains) => chains
         .Select(chain => $"crictl exec {chain.Container} nft rename chain ip kube-proxy {chain.Name} {chain.Name}-empty")
-        .Append("pkill -KILL -x kube-proxy");
+        .Concat(chains.Select(chain => $"crictl stop {chain.Container}").Distinct());
 
     /// <summary>The text comes from the node, and must not reach a shell unless it is plain.</summary>
     [GeneratedRegex(@"\A(?<proxy>[0-9a-f]+) (?<name>endpoint-\w+-(?<service>[\w-]+/[\w-]+)/[\w./-]+)\z")]

@@ -8,11 +8,14 @@ namespace Masterplan.Host.Commands;
 /// <summary>For logs. It prints a line when a step ends, an attempt fails, or a wait has become long.</summary>
 internal sealed class PlainView(StepTracker steps, bool isVerbose = false) : ProgressView
 {
+    private const int LongCause = 200;
+
     private static readonly TimeSpan LongWait = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
 
     /// <summary>The last message that was printed for each unfinished step.</summary>
     private readonly Dictionary<StepState, (string Message, DateTimeOffset At)> _reported = [];
+    private readonly HashSet<string> _causes = [];
     private readonly Lock _lock = new();
 
     public override void Begin(bool resumed, string? cloud) =>
@@ -29,7 +32,7 @@ internal sealed class PlainView(StepTracker steps, bool isVerbose = false) : Pro
     public override void End(RunSummary summary)
     {
         foreach (var incident in summary.Incidents)
-            Console.WriteLine($"incident at '{incident.DisplayName}': {incident.Message}");
+            Console.WriteLine(Line(incident));
         foreach (var warning in summary.Warnings)
             Console.WriteLine($"warning: {warning}");
         Console.WriteLine($"run {summary.Run} {summary.Status}{Effort(summary)}{CloudName.Suffix(summary.Cloud)}");
@@ -43,6 +46,8 @@ internal sealed class PlainView(StepTracker steps, bool isVerbose = false) : Pro
     {
         if (steps.Take(happened) is not { } step)
             return [];
+        if (step is { EndedAt: not null, IsError: true, BadOutcome: null })
+            _causes.Add(step.Message);
         if (step.EndedAt is not null)
             return step.IsSkipped && !isVerbose ? [] : [Line(step)];
         if (happened.EventName != "Attempt failed")
@@ -74,6 +79,13 @@ internal sealed class PlainView(StepTracker steps, bool isVerbose = false) : Pro
 
             return lines;
         }
+    }
+
+    /// <summary>A long cause is not repeated if the line of the failed step has shown it.</summary>
+    public string Line(Incident incident)
+    {
+        var isShown = incident.Message.Length > LongCause && _causes.Contains(incident.Message);
+        return $"incident at '{incident.DisplayName}': {(isShown ? "see its cause above" : incident.Message)}";
     }
 
     private static void Print(IReadOnlyList<string> lines)

@@ -65,7 +65,7 @@ internal static class NodeEndpoints
         var (scope, planned) = await FindAsync(name, node, context);
         var command = request.Command ?? "";
         var shown = new Redactor(scope.Service<KnownSecrets>().Of(name)).Clean(command);
-        AuditTrail.Describe(command.Length == 0 ? $"Open a shell over SSH on {planned.Name}" : $"Run over SSH on {planned.Name}: {shown}");
+        AuditTrail.Describe(SshAudit.Describe(planned.Name, shown));
         context.Response.Headers.CacheControl = "no-store";
         return await NodeLogin.OfAsync(scope, planned.Name, command);
     }

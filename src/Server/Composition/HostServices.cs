@@ -187,6 +187,7 @@ internal static class HostServices
         .AddSingleton<UnfinishedWork>()
         .AddSingleton<LostRuns>()
         .AddSingleton<DismissedRuns>()
+        .AddSingleton<TriedRemedies>()
         .AddSingleton<ClusterWatch>()
         .AddSingleton<KnownSecrets>()
         .AddSingleton<BackupHistory>()

@@ -62,7 +62,7 @@ internal sealed class Knowledge(Terminal terminal)
         Remedy.FilesDiffer =>
             Faults.Any(fault => fault.IsFinding && Offers(fault, remedy.When) && IsOld(fault)),
         Remedy.DiskFull or Remedy.AddressChanged => Faults.Any(fault => Offers(fault, remedy.When)),
-        Remedy.LeaseIsStuck or Remedy.WorkersAreClosed => Faults.Any(fault => Offers(fault, remedy.When)),
+        Remedy.LeaseIsStuck or Remedy.WorkersAreClosed or Remedy.HeldTwice => Faults.Any(fault => Offers(fault, remedy.When)),
         Remedy.ConversionFails or Remedy.RouteIsTaken or Remedy.ClaimIsUnbound => Faults.Any(fault => Offers(fault, remedy.When)),
         Remedy.ProgramMissing => MissingPrograms().Any(),
         Remedy.WorkerLost => Lost("worker").Count > 0,

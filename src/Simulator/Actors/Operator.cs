@@ -186,6 +186,9 @@ internal sealed class Operator(Scene scene, Pacer pacer)
             case Remedy.RouteIsTaken:
                 UserObjectEvents.FreeRoute(scene);
                 break;
+            case Remedy.HeldTwice:
+                UserObjectEvents.FreePort(scene);
+                break;
             case Remedy.ClaimIsUnbound:
                 UserObjectEvents.DeleteLostClaim(scene);
                 break;

@@ -37,6 +37,8 @@ internal sealed class Traffic
         {
             if (BrokenPart(node) is { } part)
                 yield return ($"traffic/{part}/{node.Name}", $"'{node.Name}' has a fault of its {part}");
+            if (node.Machine.Network.Blackhole is not null && MissesDnsServer(scene, node))
+                yield return ($"traffic/pod-network/{node.Name}", $"'{node.Name}' does not reach a pod of CoreDNS");
         }
 
         var objects = scene.World.Cluster?.Objects;
@@ -105,6 +107,9 @@ internal sealed class Traffic
         var names = string.Join("' and '", widest);
         _scene.Break(Promise.Gate, $"One change has cut off the pods of '{names}'.");
     }
+
+    private static bool MissesDnsServer(Scene scene, NodeState node) =>
+        TrafficEvents.DnsServersBeside(scene, node.Name).Any(node.Machine.Network.Discards);
 
     private static bool IsSpoiled(NodeState node) => node.Machine.Network.HasBrokenVersion || node.Machine.Network.NotForwarding.Any();
 

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
+using Masterplan.Rehearsal.Kubernetes.Controllers;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Nodes.Commands;
 using Masterplan.Rehearsal.Nodes.Traffic;
@@ -24,6 +25,7 @@ internal static class TrafficEvents
         OfWorker("service-rules-lost", NetworkFault.LostServiceRules, "loses the rules of kube-proxy"),
         OfCoreDns("dns-typo", "configmaps", Mistype, "A person mistypes the domain in the Corefile."),
         OfCoreDns("dns-stopped", "deployments", dns => dns.Make("spec")["replicas"] = 0, "A person scales CoreDNS to 0."),
+        new("blackhole-route", DiscardDnsServer) { Steps = 1, Related = Rollouts },
         new("program-lost", LoseProgram) { Steps = 1, Related = Rollouts },
         Change("bad-sysctl", SetSysctlsAsync),
         Change("cutting-upgrade", UpgradeAsync),
@@ -43,6 +45,24 @@ internal static class TrafficEvents
             node.Machine.Network.Set(fault);
             return $"'{node.Name}' {happens}.";
         }
+    }
+
+    /// <summary>The addresses of the CoreDNS pods that run on other nodes than this one.</summary>
+    public static IEnumerable<string> DnsServersBeside(Scene scene, string node) =>
+        from pod in scene.World.Cluster?.Objects.List("pods", "kube-system") ?? []
+        where pod.Text("metadata", "labels", "k8s-app") == "kube-dns" && Budgets.IsReady(pod) && !pod.IsEnding()
+        where pod.NodeName() != node && pod.Text("status", "podIP") != pod.Text("status", "hostIP")
+        select pod.Text("status", "podIP");
+
+    private static string? DiscardDnsServer(Scene scene, Random random)
+    {
+        if (!scene.Plan.Spec.AddOns.TrafficProbe || MachineEvents.Victim(scene, random, NodeRole.Worker) is not { } node)
+            return null;
+        if (DnsServersBeside(scene, node.Name).FirstOrDefault() is not { } address)
+            return null;
+
+        node.Machine.Network.Blackhole = $"{address}/32";
+        return $"'{node.Name}' gets a route that discards the packets for one pod of CoreDNS.";
     }
 
     private static string? LoseProgram(Scene scene, Random random)

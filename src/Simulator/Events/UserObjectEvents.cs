@@ -1,5 +1,7 @@
+using Masterplan.Activities.Specs;
 using Masterplan.Rehearsal.Kubernetes.Api;
 using Masterplan.Rehearsal.Kubernetes.Objects;
+using Masterplan.Rehearsal.Virtual;
 using Masterplan.Simulator.Actors;
 using Masterplan.Simulator.Checks;
 
@@ -14,6 +16,19 @@ internal static class UserObjectEvents
     private const string Claims = "persistentvolumeclaims";
     private const string Orphan = "orphan";
     private const string Intruder = "intruder";
+
+    private const string Squatter = "squatter";
+
+    /// <summary>The Pod Security Standard of other namespaces forbids host ports.</summary>
+    private const string WithHostPort = $$"""
+        metadata: {name: {{Squatter}} }
+        spec:
+          replicas: 1
+          selector: {matchLabels: {app: {{Squatter}} } }
+          template:
+            metadata: {labels: {app: {{Squatter}} } }
+            spec: {containers: [{name: app, image: example.org/app, ports: [{containerPort: 8080, hostPort: 80}]}]}
+        """;
 
     private const string Webhook = $$"""
         webhooks:
@@ -43,6 +58,9 @@ internal static class UserObjectEvents
             objects => Workloads.Create(objects, Definitions, Widgets, Definition)),
         Kind("route-taken", "A second Ingress claims the shop's host.", ClaimRoute),
         Kind("claim-lost", "A person deletes the PersistentVolume of a claim.", LoseVolume),
+        Kind("host-port-taken", "A team's pod asks for port 80 of its node.",
+                objects => objects.Create("deployments", "kube-system", Yaml.Parse(WithHostPort)!.AsObject()))
+            .OnlyIf(scene => scene.Plan.Spec.AddOns.Ingress != IngressRules.None),
     ];
 
     public static IEnumerable<Illness> Illnesses(Scene scene)
@@ -62,6 +80,8 @@ internal static class UserObjectEvents
             yield return new("ingress-conflict/", "two Ingresses claim the shop's host");
         if (workloads.Find(Claims, Orphan).Text("status", "phase") == "Lost")
             yield return new($"volume-claim/{Workloads.Space}/{Orphan}", "a claim has lost its volume");
+        if (scene.Plan.Spec.AddOns.Ingress != IngressRules.None && scene.World.Nodes().Any(node => LosesPort(scene, node)))
+            yield return new("kubernetes/host-port/", "a pod has taken the port of ingress");
     }
 
     public static void RepairConversion(Scene scene)
@@ -73,6 +93,15 @@ internal static class UserObjectEvents
     public static void FreeRoute(Scene scene) => scene.Workloads.Delete("ingresses", Intruder);
 
     public static void DeleteLostClaim(Scene scene) => scene.Workloads.Delete(Claims, Orphan);
+
+    public static void FreePort(Scene scene)
+    {
+        if (scene.World.Writable?.Find("deployments", "kube-system", Squatter) is { } found)
+            scene.Workloads.Try(objects => objects.Delete("deployments", found));
+    }
+
+    private static bool LosesPort(Scene scene, NodeState node) =>
+        scene.IsWell(node) && !scene.IsMaster(node) && node.Machine.Network.GivesAwayPort(80);
 
     private static EventKind Kind(string name, string text, Action<Registry> change) =>
         new(name, (scene, _) => scene.Workloads.IsInstalled && scene.Workloads.Try(change) ? text : null) { Steps = 1 };

@@ -114,7 +114,7 @@ public sealed class UsageTests
             live => live.Make("spec", "conversion", "webhook", "clientConfig")["url"] = "https://hooks.invalid");
         objects.Change("configmaps", objects.Find("configmaps", "kube-system", "coredns")!,
             live => live.Make("data")["Corefile"] = live.Text("data", "Corefile")!.Replace("/etc/resolv.conf", "192.0.2.1"));
-        await ShouldFailAsync(stage, "write/sealer", "conversion/widgets.example.org", "outside-name/demo-worker-1");
+        await ShouldFailAsync(stage, "write/sealer", "kubectl/create", "conversion/widgets.example.org", "outside-name/demo-worker-1");
 
         static JsonObject Webhook(string name, string url, string resources) => Yaml.Parse($$"""
             metadata: {name: {{name}} }

@@ -32,6 +32,16 @@ public sealed class TrafficEventsTests
             + " | Change the host or path | Create that PersistentVolume");
     }
 
+    [Fact]
+    [Trait("Length", "long")]
+    public Task Faults_that_spare_the_probe_get_a_remedy_that_helps()
+    {
+        var script = Script.Of(masters: 1, "blackhole-route; host-port-taken; blackhole-route upgrade; host-port-taken upgrade");
+        var withIngress = script.Spec with { AddOns = script.Spec.AddOns with { Ingress = "traefik" } };
+
+        return (script with { Spec = withIngress }).ShouldReachAsync("ip route del blackhole | Choose another port");
+    }
+
     [Theory]
     [Trait("Length", "long")]
     [InlineData("upstream-dns-dead upgrade; webhook-broken upgrade")]

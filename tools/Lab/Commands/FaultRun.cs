@@ -86,6 +86,8 @@ internal sealed class FaultRun(LabDescription lab, TextWriter output, TextWriter
         finally
         {
             await LogAsync($"Undoing {fault.Name}");
+            if (fault.CleanUp is not null)
+                await RunScriptAsync([], $"{fault.CleanUp}\ntrue");
             await RunScriptAsync(broken, $"{variables}\n{fault.Undo}\ntrue");
         }
     }

@@ -12,6 +12,9 @@ internal sealed record Fault(string Name, Place Place, params string[] Parts)
     /// <summary>A script for the cluster that exposes the fault of a node.</summary>
     public string? Trigger { get; init; }
 
+    /// <summary>A script for the cluster that removes what the trigger has made. It runs before the fault is undone.</summary>
+    public string? CleanUp { get; init; }
+
     /// <summary>A cause must also contain this text.</summary>
     public string Evidence { get; init; } = "";
 

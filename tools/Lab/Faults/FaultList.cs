@@ -175,6 +175,8 @@ internal static class FaultList
         .. WorkloadFaults.All,
         .. OutageFaults.All,
         .. UsageFaults.All,
+        .. PodFaults.All,
+        .. ReportedFaults.All,
     ];
 
     /// <summary>A node's network namespace outlives a reboot, so a unit removes the rule at shutdown.</summary>

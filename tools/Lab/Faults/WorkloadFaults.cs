@@ -9,7 +9,7 @@ internal static class WorkloadFaults
     private const string Lease = "lease kube-controller-manager";
     private const string EtcdData = "/var/lib/etcd";
     private const string ProcessLimit = "$(find /sys/fs/cgroup -path '*/kubepods.slice/pids.max')";
-    private const string Nft = "crictl exec $(crictl ps --quiet --name kube-proxy) nft";
+    public const string Nft = "crictl exec $(crictl ps --quiet --name kube-proxy) nft";
 
     public static IReadOnlyList<Fault> All { get; } =
     [

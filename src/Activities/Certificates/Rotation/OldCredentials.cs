@@ -1,4 +1,5 @@
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Admission;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
@@ -63,6 +64,11 @@ internal sealed class OldCredentials(ClusterScope scope, KeyRotation? rotation)
     public static bool IsOfCluster(string user) =>
         user.StartsWith("system:", StringComparison.Ordinal) || user is "kubernetes-super-admin" or "masterplan-helm";
 
+    private static bool HasPod(JsonObject workload, JsonObject pod) =>
+        workload.String("metadata.namespace") == pod.String("metadata.namespace")
+        && VitalWrites.Selects(workload.Field("spec.selector"), pod.Field("metadata.labels") as JsonObject ?? []);
+
+    /// <summary>A rotation that has not begun will restart the add-ons itself.</summary>
     private async Task<IEnumerable<string>> InClusterAsync(KubernetesApi? api, List<AuditedUse> uses)
     {
         api ??= await scope.AnyApiServerAsync();
@@ -72,10 +78,13 @@ internal sealed class OldCredentials(ClusterScope scope, KeyRotation? rotation)
 
         var callers = uses.Select(use => use.Pod).ToHashSet();
         var trustedAt = rotation?.Began.GetValueOrDefault(RotationStage.Issue, DateTimeOffset.MaxValue) ?? DateTimeOffset.MaxValue;
+        var restarted = rotation is null ? RestartAddOns.ManifestsOf(scope.Plan).Select(workload => workload.Manifest).ToList() : [];
         await foreach (var pod in api.PagesAsync("/api/v1/pods", scope.CancellationToken))
         {
             var metadata = pod["metadata"]!;
             var isRunning = (string?)pod["status"]?["phase"] == "Running" && metadata["deletionTimestamp"] is null;
+            if (restarted.Exists(workload => HasPod(workload, pod)))
+                continue;
             if (isRunning && callers.Contains($"{metadata["uid"]}") && (DateTimeOffset?)metadata["creationTimestamp"] < trustedAt)
                 lines.Add($"Pod {metadata["namespace"]}/{metadata["name"]} calls the API, and needs a restart to trust the new authority.");
         }

@@ -42,13 +42,16 @@ public sealed class RestartAddOns : ClusterActivity, IPreviewed, IOnlyChanges
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
-    /// <summary>The pods of the probe have no credentials.</summary>
     internal static IEnumerable<(AddOn AddOn, ObjectKey Key)> WorkloadsOf(ClusterPlan plan) =>
+        ManifestsOf(plan).Select(workload => (workload.AddOn, ObjectKey.Of(workload.Manifest, "")));
+
+    /// <summary>The pods of the probe have no credentials.</summary>
+    internal static IEnumerable<(AddOn AddOn, JsonObject Manifest)> ManifestsOf(ClusterPlan plan) =>
         from addOn in AddOn.All
         where addOn.IsWanted(plan.Spec) && addOn is not TrafficProbeAddOn
         from item in addOn.Render(plan)
         where (string?)item["kind"] is "Deployment" or "DaemonSet"
-        select (addOn, ObjectKey.Of(item, ""));
+        select (addOn, item);
 
     private static async Task RestartAsync(ClusterScope scope, ClusterObjects objects, ObjectKey key, string stamp)
     {

@@ -60,12 +60,26 @@ public static class SpecChanges
 
     private static string Digest(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..12];
 
+    /// <summary>Unlike a chart's values, the kubelet's fields hold no secrets, except for the headers of staticPodURL.</summary>
+    private static IEnumerable<(string Path, string Value)> Leaves(JsonObject fields, string path) => fields.SelectMany(field =>
+    {
+        var inner = $"{path}.{field.Key}".TrimStart('.');
+        var json = field.Value?.ToJsonString() ?? "null";
+        if (field.Key == "staticPodURLHeader")
+            return [(inner, $"(values with SHA-256 {Digest(json)})")];
+
+        // A key with a dot, as in evictionHard, would look like a path.
+        var isNested = field.Value is JsonObject { Count: > 0 } nested && !nested.Any(one => one.Key.Contains('.'));
+        return isNested ? Leaves(field.Value!.AsObject(), inner) : [(inner, json)];
+    });
+
     private static IEnumerable<(string Path, string Value)> Members(object value, string path) => value switch
     {
         IReadOnlyList<WorkerPoolSpec> pools => pools.SelectMany(pool => Members(pool, $"{path}[{pool.Name}]")),
         IReadOnlyList<SpecItem> items =>
             items.DistinctBy(item => item.Identity()).SelectMany(item => Members(item, $"{path}[{item.Identity()}]")),
         FileSpec file => [(path.TrimStart('.'), $"(mode {file.Mode}, text with SHA-256 {Digest(file.Content)})")],
+        SpecTree tree when path.EndsWith(".kubelet", StringComparison.Ordinal) => Leaves(tree.ToJson(), path),
         SpecTree tree when tree != SpecTree.Empty => [(path.TrimStart('.'), $"(values with SHA-256 {Digest($"{tree}")})")],
         IReadOnlyDictionary<string, string> map => map.SelectMany(pair => Members(pair.Value, $"{path}[{pair.Key}]")),
         string text when IsDocument(text, path) => [(path.TrimStart('.'), $"(text with SHA-256 {Digest(text)})")],

@@ -35,6 +35,7 @@ public sealed record Remedy(string When, string? ByHand, IReadOnlyList<IReadOnly
     internal const string WorkersAreClosed = "workers-are-closed";
     internal const string ConversionFails = "conversion-fails";
     internal const string RouteIsTaken = "route-is-taken";
+    internal const string HeldTwice = "held-twice";
     internal const string ClaimIsUnbound = "claim-is-unbound";
 
     public static Remedy StartMachine { get; } = Work(MachineStopped, "Start the instance in Exoscale's portal.");

@@ -9,7 +9,7 @@ internal sealed class RepairPolicy(ClusterSpec spec, DateTimeOffset now)
     private const string NoWitness = "No other worker is Ready, so the fault may be on the path to the API, and not in the machine.";
     private const string Braked = "Too many other workers have stopped being Ready.";
     private static readonly TimeSpan Day = TimeSpan.FromHours(24);
-    private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromHours(1);
+    public static readonly TimeSpan PauseAfterFailure = TimeSpan.FromHours(1);
 
     /// <summary>Many dead workers probably have one cause outside of them. All of several always do, whatever the spec allows.</summary>
     public bool IsBraked(FailedNodes health)

@@ -21,13 +21,17 @@ internal static class Effects
     public static IReadOnlyList<string> OfNetwork { get; } =
     [
         TrafficParts.NodeToNode, TrafficParts.PodNetwork, TrafficParts.Mtu, TrafficParts.KubeProxy,
-        TrafficParts.Dns, TrafficParts.Api, TrafficParts.Ingress, Route, Log,
+        TrafficParts.Dns, TrafficParts.Api, TrafficParts.Ingress, Route, Log, Exec,
     ];
+
+    /// <summary>No program of the node can open a connection.</summary>
+    public static IReadOnlyList<string> OfConnections { get; } =
+        [.. OfNetwork, IngressAddress, OutsideName, StaticPods.KubeProxy, StaticPods.Haproxy, .. AddOn.All.Select(addOn => addOn.Name)];
 
     /// <summary>No container starts on the node.</summary>
     public static IReadOnlyList<string> OfExhaustion { get; } =
     [
-        Start, Log, TrafficParts.Cni, StaticPods.KubeProxy, StaticPods.Haproxy,
+        Start, Log, Exec, TrafficParts.Cni, StaticPods.KubeProxy, StaticPods.Haproxy,
         .. AddOn.All.Select(addOn => addOn.Name),
     ];
 
@@ -39,7 +43,7 @@ internal static class Effects
         ProbePageAddOn.Id => [Route],
         AddOnManifests.Cilium => [owner, TrafficParts.PodNetwork, TrafficParts.Cni],
         StaticPods.KubeProxy => [owner, TrafficParts.Dns, TrafficParts.Api, Permission],
-        AddOnManifests.Access => [Log],
+        AddOnManifests.Access => [Log, Exec],
         StaticPods.Scheduler or StaticPods.ControllerManager => [owner, Leader, Controller, Permission],
         _ => [owner],
     };

@@ -1,4 +1,7 @@
+using System.Collections.Immutable;
 using Masterplan.Activities.Health.Findings;
+using Masterplan.Activities.Health.Traffic;
+using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Notifications;
 
 namespace Masterplan.Activities.Health.Rules;
@@ -15,14 +18,21 @@ internal static class NodeRemedies
     public static string RestartUnit(ClusterSnapshot snapshot, string node, string unit) =>
         OnNode(snapshot, node, $"systemctl restart --no-block {Path.GetFileNameWithoutExtension(unit)}");
 
-    /// <summary>The kubelet starts a stopped static pod again. Null if the pod does not run.</summary>
+    /// <summary>
+    /// The kubelet starts a stopped pod again. The id hits only this pod, whereas the name of a process may be a user's too.
+    /// Takes the name of a pod in kube-system, of a static pod, or Cilium's. Null if the pod does not run.
+    /// </summary>
     public static string? RestartPod(ClusterSnapshot snapshot, string node, string pod)
     {
-        if (snapshot.FactsOf(node)?.Sandboxes?.GetValueOrDefault($"{pod}-{node}") is not { } id)
-            return null;
+        var running = snapshot.FactsOf(node)?.Sandboxes ?? ImmutableDictionary<string, string>.Empty;
+        var id = running.GetValueOrDefault($"{pod}-{node}") ?? running.GetValueOrDefault(pod);
+        if (pod == AddOnManifests.Cilium)
+            id = running.FirstOrDefault(sandbox => sandbox.Key.Split('-') is [AddOnManifests.Cilium, _]).Value;
 
-        return OnNode(snapshot, node, $"crictl stopp {string.Concat(id.Take(ShortId))}");
+        return id is null ? null : OnNode(snapshot, node, $"crictl stopp {string.Concat(id.Take(ShortId))}");
     }
+
+    public static PodRestart RestartsIn(ClusterSnapshot snapshot) => (node, pod) => RestartPod(snapshot, node, pod);
 
     /// <summary>Advises to try the command first, if there is one.</summary>
     public static Condition Prepend(Condition condition, string? command, string effect)

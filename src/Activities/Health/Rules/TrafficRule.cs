@@ -20,11 +20,12 @@ internal sealed class TrafficRule : IHealthRule
     {
         if (snapshot.Traffic.Value is { } reading)
         {
-            var conditions = TrafficDiagnosis.Of(snapshot.Plan, reading).ToList();
+            var conditions = TrafficDiagnosis.Of(snapshot.Plan, reading, NodeRemedies.RestartsIn(snapshot)).ToList();
             var cutOff = conditions.Where(IsCutOff).Select(fault => fault.Node!).ToList();
             return conditions
                 .Select(one => IsCutOff(one) ? WithSuspectedUpdate(one, snapshot, cutOff) : one)
-                .Select(one => one with { DependsOn = ["containerd", .. CarriersOf(one.Part)] });
+                .Select(one => one with { DependsOn = ["containerd", .. CarriersOf(one.Part)] })
+                .Select(one => one.Part == TrafficParts.SourcePorts ? one with { Breaks = Effects.OfConnections } : one);
         }
 
         var reason = snapshot.Traffic.Failure ?? "No traffic was sent.";

@@ -43,9 +43,25 @@ internal sealed class UsageFaults(ClusterSnapshot snapshot, TrafficPath path, Co
             "Add workers, or lower the replicas or requests of a workload."),
         Start => ByHand("New pods do not start", $"Remove that cause on the node. {LogOf("kubelet")}"),
         Log => Restore("Logs cannot be read", "the kubelets' certificates, role binding and firewall rules"),
+        Exec => OfExec(),
+        Kubectl => ByHand(
+            "A kubectl command fails",
+            "Repair or delete the webhook or object that the error names. Otherwise, read the API server's log.",
+            Remedy.WebhookDown),
         Secret => Restore("Secrets cannot be read", "the masters' encryption keys"),
         _ => Restore("Tokens are refused", "the masters' keys for service accounts"),
     };
+
+    /// <summary>If logs can be read, the way to the kubelet is open.</summary>
+    private Condition OfExec()
+    {
+        const string Title = "kubectl exec fails";
+        if (condition.Node is null)
+            return ByHand(Title, "Repair or delete the webhook that the error names. Otherwise, check containerd.", Remedy.WebhookDown);
+
+        var restart = NodeRemedies.RestartUnit(snapshot, condition.Node, NodeUnits.Containerd);
+        return condition.Fails(Title, path.Detail).AdviseCommand(restart, "restarts the server of its streams, and keeps the pods running");
+    }
 
     private Condition OfDependentKind() => path.Kind switch
     {
@@ -65,7 +81,7 @@ internal sealed class UsageFaults(ClusterSnapshot snapshot, TrafficPath path, Co
     private Condition OfOutbound()
     {
         const string Work = "If the fault stays, check the node's iptables rules in FORWARD and POSTROUTING.";
-        var restart = NodeRemedies.OnNode(snapshot, path.From, TrafficFaults.NetworkRestartOf(snapshot.Plan));
+        var restart = TrafficFaults.NetworkRestartOf(snapshot.Plan, path.From, NodeRemedies.RestartsIn(snapshot)) ?? Bootstrap;
         return condition.Fails("Pods cannot connect to the outside", path.Detail).Advise(
             $"`masterplan {restart}` restores the rules for masquerading. {Work}",
             Remedy.Run(Remedy.Always, restart),

@@ -14,7 +14,7 @@ internal sealed class UsageRule : IHealthRule
 
     public static List<TrafficPath> PathsOf(ClusterSnapshot snapshot) =>
     [
-        .. snapshot.Usage.Value ?? [],
+        .. (snapshot.Usage.Value ?? []).Select(path => snapshot.Traffic.Value?.UnlessBusy(path) ?? path),
         .. snapshot.Traffic.Value?.Visits ?? [],
         .. WorkloadPaths.OfController(snapshot),
         .. WorkloadPaths.OfRoom(snapshot),

@@ -112,6 +112,7 @@ internal sealed class VitalsRule : IHealthRule
         var services = chains.Select(chain => chain.Service).Distinct().ToList();
         var commands = EmptyChain.RemedyFor(chains)
             .Select(command => NodeRemedies.OnNode(snapshot, node, command))
+            .DefaultIfEmpty(NodeRemedies.RestartPod(snapshot, node, StaticPods.KubeProxy) ?? $"bootstrap {snapshot.Cluster}")
             .ToList();
         var listed = string.Join(", then ", commands.Select(command => $"`masterplan {command}`"));
         var cause =

@@ -8,25 +8,18 @@ namespace Masterplan.Activities.Health.Traffic;
 /// <summary>Finds the policy that may forbid a test. The rules of Cilium's kinds are not read.</summary>
 internal sealed class NetworkPolicies(IReadOnlyList<JsonObject> policies, IReadOnlyList<JsonObject> ofCilium)
 {
-    public static async Task<NetworkPolicies> ReadAsync(
-        ClusterScope scope, KubernetesApi api, IEnumerable<V1Pod> pods)
+    private readonly ILookup<string, JsonObject> _byNamespace = policies.ToLookup(policy => policy.String("metadata.namespace"));
+
+    public static async Task<NetworkPolicies> ReadAsync(ClusterScope scope, KubernetesApi api)
     {
-        var spaces = pods.Select(pod => $"namespaces/{pod.Namespace()}").Distinct().ToList();
-        var own = await ListAsync("networking.k8s.io/v1", spaces.Select(one => $"{one}/networkpolicies"));
+        var own = await ListAsync("networking.k8s.io/v1/networkpolicies");
         if (scope.Plan.Spec.Network.IsFlannel())
             return new(own, []);
 
-        var kinds = spaces.Select(one => $"{one}/ciliumnetworkpolicies");
-        return new(own, await ListAsync("cilium.io/v2", kinds.Append("ciliumclusterwidenetworkpolicies")));
+        var namespaced = await ListAsync("cilium.io/v2/ciliumnetworkpolicies");
+        return new(own, [.. namespaced, .. await ListAsync("cilium.io/v2/ciliumclusterwidenetworkpolicies")]);
 
-        async Task<List<JsonObject>> ListAsync(string group, IEnumerable<string> paths)
-        {
-            var items = new List<JsonObject>();
-            foreach (var path in paths)
-                items.AddRange(await api.ItemsAsync($"/apis/{group}/{path}", scope.CancellationToken));
-
-            return items;
-        }
+        Task<IReadOnlyList<JsonObject>> ListAsync(string kind) => api.ItemsAsync($"/apis/{kind}", scope.CancellationToken);
     }
 
     /// <summary>The name of a policy, or null if none can be the cause of the test's failure.</summary>
@@ -63,15 +56,14 @@ internal sealed class NetworkPolicies(IReadOnlyList<JsonObject> policies, IReadO
     private static bool Isolates(JsonObject policy, V1Pod pod, string direction)
     {
         var types = policy.Strings("spec.policyTypes").DefaultIfEmpty("Ingress");
-        return Covers(policy, pod)
-            && types.Contains(direction, StringComparer.OrdinalIgnoreCase)
+        return types.Contains(direction, StringComparer.OrdinalIgnoreCase)
             && VitalWrites.SelectsLabels(policy.Field("spec.podSelector"), pod.Metadata.Labels);
     }
 
     private static bool AllowsPort(JsonNode rule, TrafficTest test)
     {
         var ports = rule.Fields("ports").ToList();
-        return ports.Count == 0 || (test.Kind == PathKinds.Dns && ports.Exists(IsOfDns));
+        return ports.Count == 0 || (test.Kind is PathKinds.Dns or PathKinds.EachDns && ports.Exists(IsOfDns));
 
         static bool IsOfDns(JsonNode port) =>
             port.String("protocol") == "UDP" && port.String("port") is "53" or "dns" or "";
@@ -94,7 +86,7 @@ internal sealed class NetworkPolicies(IReadOnlyList<JsonObject> policies, IReadO
 
     private JsonObject? Restricting(TrafficTest test, V1Pod pod, string direction, V1Pod? other)
     {
-        var isolating = policies.Where(policy => Isolates(policy, pod, direction)).ToList();
+        var isolating = _byNamespace[pod.Namespace()].Where(policy => Isolates(policy, pod, direction)).ToList();
         var rules = isolating.SelectMany(policy => policy.Fields($"spec.{direction}")).ToList();
 
         // A DNS server that nobody may ask is an outage, not a gap in the test.

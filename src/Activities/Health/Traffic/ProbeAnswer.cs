@@ -12,9 +12,9 @@ internal sealed class ProbeAnswer(List<TrafficTest> tests, CommandResult? result
         .Select(line => line.Trim().Split(' ', 2))
         .ToLookup(words => words[0], words => words[^1]);
 
-    public NodeNetwork Network => NodeNetwork.Of(_lines) with { IsSilent = result is null };
+    public NodeNetwork Network => field ??= NodeNetwork.Of(_lines) with { IsSilent = result is null };
 
-    public IEnumerable<(TrafficTest Test, TrafficPath Path)> Paths => tests.Select(test => (test, PathOf(test)));
+    public IReadOnlyList<(TrafficTest Test, TrafficPath Path)> Paths => field ??= tests.ConvertAll(test => (test, PathOf(test)));
 
     private TrafficPath PathOf(TrafficTest test)
     {
@@ -39,6 +39,7 @@ internal sealed class ProbeAnswer(List<TrafficTest> tests, CommandResult? result
             ["1"] => path.Failed("no answer"),
             ["1", var error] => path.Failed(error.Split(": ")[^1]),
             ["2", var error] => path.Untestable(Describe(ProgramFault.Parse(error))),
+            ["4", ..] when test.Kind == PathKinds.OwnPod => path.Skipped("The pod answers no ping."),
             ["4", ..] => path.Skipped("A node's own resolver answers no outside name, as in a network without internet access."),
             _ => path.Untestable("The test gave no result."),
         };

@@ -5,18 +5,25 @@ using static Masterplan.Activities.Health.Traffic.TrafficParts;
 namespace Masterplan.Activities.Health.Traffic;
 
 /// <summary>Names the node and the part from the pattern of failing paths. A mere consequence of a fault gets no condition.</summary>
-internal sealed class TrafficDiagnosis(ClusterPlan plan, TrafficReading reading)
+internal sealed class TrafficDiagnosis(ClusterPlan plan, TrafficReading reading, PodRestart restart)
 {
-    private readonly TrafficFaults _describe = new(plan, reading);
+    private readonly TrafficFaults _describe = new(plan, reading, restart);
     private readonly List<Condition> _faults = [];
-    private readonly List<TrafficPath> _failing = [.. reading.Paths.Where(path => path.Result == TrafficPath.Fails)];
-    private readonly List<TrafficPath> _working = [.. reading.Paths.Where(path => path.Result == TrafficPath.Works)];
+    private readonly List<TrafficPath> _failing = WithResult(reading, TrafficPath.Fails);
+    private readonly List<TrafficPath> _working = WithResult(reading, TrafficPath.Works);
 
-    public static IEnumerable<Condition> Of(ClusterPlan plan, TrafficReading reading) => new TrafficDiagnosis(plan, reading).Judge();
+    public static IEnumerable<Condition> Of(ClusterPlan plan, TrafficReading reading, PodRestart restart) =>
+        new TrafficDiagnosis(plan, reading, restart).Judge();
+
+    /// <summary>The sample of real pods has its own controls, and is no part of the pattern.</summary>
+    private static List<TrafficPath> WithResult(TrafficReading reading, string result) =>
+        [.. reading.Paths.Where(path => path.Result == result && !PodSample.Includes(path))];
 
     private List<Condition> Judge()
     {
         JudgeNetwork();
+        var missed = reading.Paths.Where(path => path.Culprit is not null).GroupBy(CulpritOf);
+        _faults.AddRange(missed.Select(paths => _describe.MissedPods(paths.Key, [.. paths])));
         JudgeServices();
         var exhausted = reading.Nodes.Where(node => node.Value.LacksPodAddresses);
         _faults.AddRange(exhausted.Select(node => _describe.NoAddresses(node.Key)));
@@ -51,6 +58,10 @@ internal sealed class TrafficDiagnosis(ClusterPlan plan, TrafficReading reading)
         if (open.Count > 0)
             _faults.Add(_describe.CutOff(node: null, open));
     }
+
+    /// <summary>A route or rule that has stopped the packets is better evidence than the other senders' results.</summary>
+    private string CulpritOf(TrafficPath path) =>
+        Array.Find([path.From, path.To], node => reading.Nodes.GetValueOrDefault(node)?.HasEvidence == true) ?? path.Culprit!;
 
     /// <summary>The only node that all failures have in common, or else a node that reaches nobody while its peer does.</summary>
     private string? Suspect(List<TrafficPath> open)
@@ -160,13 +171,14 @@ internal static class TrafficParts
     public const string Api = "api";
     public const string Ingress = "ingress";
     public const string Conntrack = "conntrack";
+    public const string SourcePorts = "source-ports";
     public const string Admission = "admission";
     public const string Cni = "cni";
 
     public static string PartOf(TrafficPath path) => path.Kind switch
     {
         PathKinds.Node => NodeToNode,
-        PathKinds.Pod or PathKinds.Webhook => PodNetwork,
+        PathKinds.Pod or PathKinds.Webhook or PathKinds.RealPod or PathKinds.OwnPod or PathKinds.EachDns => PodNetwork,
         PathKinds.FullSize => Mtu,
         PathKinds.Service or PathKinds.NewEndpoint => KubeProxy,
         PathKinds.Dns or PathKinds.DnsServer => Dns,

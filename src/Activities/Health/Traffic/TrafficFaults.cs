@@ -1,12 +1,16 @@
 using Masterplan.Activities.Health.Findings;
+using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Specs;
 using static Masterplan.Activities.Health.Traffic.TrafficParts;
 
 namespace Masterplan.Activities.Health.Traffic;
 
+/// <summary>The command that restarts one pod of kube-system on a node, by its id. Null if no such pod is known to run.</summary>
+internal delegate string? PodRestart(string node, string pod);
+
 /// <summary>The cause and the remedies of each fault that traffic shows.</summary>
-internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading)
+internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading, PodRestart restart)
 {
     /// <summary>The case of a remedy that applies if the earlier ones have not helped.</summary>
     public const string StillFails = Remedy.StillFails;
@@ -18,8 +22,8 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading)
 
     private string Bootstrap => $"bootstrap {plan.Name}";
 
-    public static string NetworkRestartOf(ClusterPlan plan) =>
-        plan.Spec.Network.IsFlannel() ? "systemctl restart flanneld" : "pkill -KILL -x cilium-agent";
+    public static string? NetworkRestartOf(ClusterPlan plan, string node, PodRestart restart) =>
+        plan.Spec.Network.IsFlannel() ? $"ssh {plan.Name} {node} -- sudo systemctl restart flanneld" : restart(node, "cilium");
 
     public static Condition NoAdmission(TrafficPath path)
     {
@@ -37,14 +41,18 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading)
             return NoForwarding(node, facts.NotForwarding);
         if (facts.IsConntrackFull())
             return FullConntrack(node, facts);
+        if (facts.LacksSourcePorts)
+            return NoSourcePorts(node);
         if (paths.Count == 0)
             return null;
 
         var fault = Between(node, paths);
         if (facts.IsSilent)
-            return IsReached(node) ? null : Silent(fault);
+            return reading.IsReached(node) ? null : Silent(fault);
         if (facts.DroppingRules.Count > 0)
             return Firewall(fault, facts.DroppingRules);
+        if (facts.RejectingRoutes.Count > 0)
+            return Rejected(fault, facts.RejectingRoutes);
         if (fault.Part == PodNetwork && plan.Spec.Network.IsFlannel() && facts.Routes < Math.Max(1, _usualRoutes))
             return Try(Because(fault, "The node lacks routes of flanneld."), RestartNetwork(node));
         if (!(facts.Mtu < _usualMtu) || !paths.Exists(path => path.Kind == PathKinds.FullSize && IsOnlyOfSize(path)))
@@ -70,9 +78,30 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading)
 
         // The nodes of a role share their security group.
         var peers = plan.FindNode(node)?.Role == NodeRole.Master ? plan.Masters : plan.Workers;
-        return peers.Any(peer => IsReached(peer.Name, PathKinds.Pod))
+        return peers.Any(peer => reading.IsReached(peer.Name, PathKinds.Pod))
             ? Try(fault, RestartNetwork(node), Bootstrap, Reboot(node))
             : Try(filtered, Bootstrap, RestartNetwork(node));
+    }
+
+    /// <summary>The probe's pods reach each other, but these paths to other pods fail.</summary>
+    public Condition MissedPods(string node, List<TrafficPath> paths)
+    {
+        var cause = $"The pod network fails on '{node}' for some pods. {paths[0].Detail}";
+        var fault = Subject(PodNetwork, node).Fails("Some pods are cut off", cause);
+        var facts = reading.Nodes.GetValueOrDefault(node) ?? new();
+        if (facts.RejectingRoutes.Count > 0)
+            return Rejected(fault, facts.RejectingRoutes);
+        if (facts.DroppingRules.Count > 0)
+            return Firewall(fault, facts.DroppingRules);
+        if (paths[0].To != node)
+            return Try(fault, RestartNetwork(node), Reboot(node));
+
+        const string Work = "Delete the pod with `kubectl delete pod`, so that its successor gets a new network.";
+        var replace = Remedy.Work(Remedy.Always, Work);
+        if (Reboot(node) is not { } reboot)
+            return fault.Advise(Work, replace);
+
+        return fault.Advise($"{Work} If that does not help, try `masterplan {reboot}`.", replace, Remedy.Run(StillFails, reboot));
     }
 
     /// <summary>Without a node, the path fails everywhere.</summary>
@@ -98,11 +127,11 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading)
             return Try(Because(fault, "kube-proxy does not run there."), Bootstrap);
 
         // The kubelet starts it again. It keeps an empty chain of an endpoint, which a reboot removes.
-        var restartProxy = On(node, "pkill -KILL -x kube-proxy");
+        var restartProxy = restart(node, StaticPods.KubeProxy);
         return fault.Part switch
         {
             Api => Try(fault, RestartNetwork(node), Bootstrap),
-            TrafficParts.Ingress => Try(fault, Bootstrap, On(node, "pkill -KILL -x haproxy"), restartProxy),
+            TrafficParts.Ingress => Try(fault, Bootstrap, restart(node, StaticPods.Haproxy), restartProxy),
             _ => Try(fault, restartProxy, Bootstrap, Reboot(node)),
         };
     }
@@ -113,7 +142,7 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading)
         var pods = Names(paths.Select(path => $"'{path.To}'"));
         var fault = Subject(Dns, node: null).Fails("DNS fails", $"CoreDNS does not resolve {name} in {pods}: {paths[0].Detail}.");
         if (reading.Paths.Any(path => path is { Kind: PathKinds.DnsServer, Result: TrafficPath.Works }))
-            return Try(fault, On(paths[0].From, "pkill -KILL -x coredns"), Bootstrap);
+            return Try(fault, restart(paths[0].From, paths[0].To), Bootstrap);
 
         return Try(Because(fault, "Its Corefile may be wrong. CoreDNS loads a corrected one within two minutes."), Bootstrap);
     }
@@ -174,9 +203,19 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading)
 
     private static Condition Because(Condition fault, string evidence) => fault with { Cause = $"{fault.Cause} {evidence}" };
 
-    private static Condition Try(Condition fault, string first, params string?[] fallbacks)
+    private static Condition NoSourcePorts(string node)
     {
-        var later = fallbacks.OfType<string>().ToList();
+        const string Work = "Check the node's sysctls net.ipv4.ip_local_port_range and net.ipv4.ip_local_reserved_ports. "
+            + "If they leave enough ports, `ss -tanp` there shows which program holds them.";
+        var cause = $"Programs on '{node}' get no source port for new connections: {NodeNetwork.NoSourcePort}.";
+        return Subject(SourcePorts, node).Fails("A node has no free ports", cause).Advise(Work, Remedy.Work(Remedy.Always, Work));
+    }
+
+    /// <summary>Advises the commands in their order. Those that are null do not apply.</summary>
+    private Condition Try(Condition fault, params string?[] commands)
+    {
+        var known = commands.OfType<string>().DefaultIfEmpty(Bootstrap).ToList();
+        var (first, later) = (known[0], known[1..]);
         var advice = $"Run `masterplan {first}`.";
         var listed = string.Join(", then ", later.Select(command => $"`masterplan {command}`"));
         if (later.Count > 0)
@@ -216,25 +255,32 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading)
     private Condition Firewall(Condition fault, IReadOnlyList<string> rules)
     {
         var explained = Because(fault, "During the test, iptables rules on this node dropped or untracked packets.");
-        var quoted = Names(rules.Select(rule => $"'{rule}'"));
-
-        // The text comes from the node, and must not reach a shell unless it is plain.
-        if (!rules.All(rule => rule.All(letter => char.IsAsciiLetterOrDigit(letter) || " -_.,:/!".Contains(letter))))
-            return explained.Advise($"Delete {quoted}.", Remedy.Work(Remedy.Always, "Delete the node's rules that drop the packets."));
-
-        var commands = rules
-            .Select(rule => rule.Split(' ', 2))
-            .Select(rule => On(fault.Node!, $"iptables -t {rule[0]} -D {rule[^1]}"));
-        var listed = string.Join(" and ", commands.Select(command => $"`masterplan {command}`"));
-        return explained.Advise($"Unless you need these rules, run {listed}.", Remedy.Run(Remedy.Always, commands));
+        var commands = rules.Select(rule => rule.Split(' ', 2)).Select(rule => On(fault.Node!, $"iptables -t {rule[0]} -D {rule[^1]}"));
+        return AdviseDeletion(explained, "rules", rules, commands);
     }
 
-    private bool IsReached(string node, string kind = PathKinds.Node) =>
-        reading.Paths.Any(path => path.Kind == kind && path.Result == TrafficPath.Works && path.Touches(node));
+    private Condition Rejected(Condition fault, IReadOnlyList<string> routes)
+    {
+        var explained = Because(fault, "A route on this node rejects the packets.");
+        return AdviseDeletion(explained, "routes", routes, routes.Select(route => On(fault.Node!, $"ip route del {route}")));
+    }
+
+    private static Condition AdviseDeletion(Condition fault, string kind, IReadOnlyList<string> items, IEnumerable<string> commands)
+    {
+        // The text comes from the node, and must not reach a shell unless it is plain.
+        if (!items.All(item => item.All(letter => char.IsAsciiLetterOrDigit(letter) || " -_.,:/!".Contains(letter))))
+        {
+            var quoted = Names(items.Select(item => $"'{item}'"));
+            return fault.Advise($"Delete {quoted}.", Remedy.Work(Remedy.Always, $"Delete the node's {kind} that drop the packets."));
+        }
+
+        var listed = string.Join(" and ", commands.Select(command => $"`masterplan {command}`"));
+        return fault.Advise($"Unless you need these {kind}, run {listed}.", Remedy.Run(Remedy.Always, commands));
+    }
 
     private string On(string node, string command) => $"ssh {plan.Name} {node} -- sudo {command}";
 
-    private string RestartNetwork(string node) => On(node, NetworkRestartOf(plan));
+    private string? RestartNetwork(string node) => NetworkRestartOf(plan, node, restart);
 
     /// <summary>Null for a master, whose reboot could cost the quorum.</summary>
     private string? Reboot(string node) => plan.FindNode(node)?.Role == NodeRole.Worker ? On(node, "systemctl reboot") : null;

@@ -20,40 +20,94 @@ internal sealed class TrafficProbe(ClusterScope scope, KubernetesApi api, Traffi
 
     public static string Script { get; } = ReadScript();
 
-    private bool HasFailures => _answers.Values.Any(answer => answer.Paths.Any(one => one.Path.Result == TrafficPath.Fails));
+    private IEnumerable<(TrafficTest Test, TrafficPath Path)> Results =>
+        _answers.OrderBy(answer => answer.Key, StringComparer.Ordinal).SelectMany(answer => answer.Value.Paths);
+
+    private bool HasFailures => Results.Any(one => one.Path.Result == TrafficPath.Fails && !PodSample.Includes(one.Path));
 
     /// <summary>Throws if the API server does not answer. The caller must not hold a connection to a node.</summary>
-    public static async Task<TrafficReading> RunAsync(
-        ClusterScope scope, KubernetesApi api, IReadOnlyList<V1Node> nodes, string? focus, bool hasVisits)
+    public static async Task<TrafficReading> RunAsync(ClusterScope scope, KubernetesApi api, TrafficRequest request)
     {
+        var (nodes, focus) = request;
         var tested = nodes.Where(node => focus is null || node.Name() == focus).ToList();
         if (focus is not null && tested.Count == 0)
             return new([ProbePods.PathOf(focus).Unknown("The node is not Ready.")]) { Focus = focus };
 
         var targets = await TrafficTargets.ReadAsync(scope, api, nodes);
         var probe = new TrafficProbe(scope, api, targets);
-        var visits = hasVisits ? await Visits.PlanAsync(scope, api, targets) : new();
+        var visits = request.HasVisits ? await Visits.PlanAsync(scope, api, targets) : new();
+        var sample = new PodSample(targets, request.Pods is null ? new([], []) : await NetworkPolicies.ReadAsync(scope, api));
+        var pings = request.Pods is null ? [] : sample.Choose(request.Pods, Turn.Of(scope.Clock));
         var starts = ProbePods.ReadAsync(scope, api, tested, targets.Probes);
         var sending = focus is null
-            ? probe.SendAsync(targets.Nodes.SelectMany(targets.TestsOf).Concat(visits.Tests))
+            ? probe.SendAsync(targets.Nodes.SelectMany(targets.TestsOf).Concat(visits.Tests).Concat(pings))
             : probe.FocusAsync(focus);
         await Task.WhenAll(starts, sending);
 
         // The backend of a webhook may be waiting for the drained node.
         var ofPods = (await starts).Where(path => focus is null || path.Kind != PathKinds.Admission);
-        var results = (await probe.ResultsAsync(nodes)).ToLookup(result => Visits.Includes(result.Path));
-        return new([.. results[false].Select(result => result.Path), .. ofPods])
+        var reading = probe.Read();
+        var results = (await probe.ResultsAsync(nodes))
+            .Select(result => (result.Test, Path: reading.UnlessBusy(result.Path, probe.WayOf(result.Test))))
+            .ToLookup(result => Visits.Includes(result.Path));
+        reading = reading with
         {
+            Paths = [.. results[false].Select(result => result.Path), .. ofPods],
             Visits = visits.Judge([.. results[true]]),
-            Nodes = probe._answers.ToDictionary(answer => answer.Key, answer => answer.Value.Network),
             Focus = focus,
         };
+        return await probe.WithSampleAsync(reading, sample);
     }
 
     private static string ReadScript()
     {
         using var reader = new StreamReader(typeof(TrafficProbe).Assembly.GetManifestResourceStream("Traffic/probe.sh")!);
         return reader.ReadToEnd();
+    }
+
+    private TrafficReading Read() => new([.. Results.Select(result => result.Path)])
+    {
+        Nodes = _answers.ToDictionary(answer => answer.Key, answer => answer.Value.Network),
+    };
+
+    /// <summary>The nodes on which the programs run that answer the test.</summary>
+    private IEnumerable<string> WayOf(TrafficTest test) => test.Kind switch
+    {
+        PathKinds.Api => scope.Plan.Masters.Select(master => master.Name),
+        PathKinds.Dns or UsageKinds.Route => test.Pods.OfType<V1Pod>().Select(pod => pod.Spec.NodeName),
+        _ => [],
+    };
+
+    /// <summary>If the probe's own pods or CoreDNS fail, the failures of the sample add nothing.</summary>
+    private async Task<TrafficReading> WithSampleAsync(TrafficReading reading, PodSample sample)
+    {
+        var results = Results.Where(result => PodSample.Includes(result.Path)).ToLookup(result => result.Path.Result);
+        var working = results[TrafficPath.Works].Select(result => result.Path).DistinctBy(path => (path.From, path.Kind));
+        reading = reading with { Paths = [.. reading.Paths, .. working] };
+        var isExplained = reading.Paths.Any(path =>
+            path is { Result: TrafficPath.Fails, Kind: PathKinds.Node or PathKinds.Pod or PathKinds.DnsServer });
+        if (isExplained || !results.Contains(TrafficPath.Fails))
+            return reading;
+
+        var second = new TrafficProbe(scope, api, targets);
+        await second.SendAsync(sample.SecondRound(results[TrafficPath.Fails].Select(result => result.Test)));
+        var lasting = new List<(TrafficTest, TrafficPath)>();
+        foreach (var ofPod in second.Results.GroupBy(result => PodSample.TargetOf(result.Test)))
+        {
+            if (await StillRunsAsync(ofPod.Key))
+                lasting.AddRange(ofPod);
+        }
+
+        var repeated = second.Read();
+        var failures = PodSample.Judge(lasting).Select(path => repeated.UnlessBusy(path));
+        return reading with { Paths = [.. reading.Paths, .. failures] };
+    }
+
+    private async Task<bool> StillRunsAsync(V1Pod pod)
+    {
+        var path = $"/api/v1/namespaces/{pod.Namespace()}/pods?fieldSelector=metadata.name%3D{pod.Name()}";
+        var found = await api.ExtractAsync(path, PodList.Of, scope.CancellationToken);
+        return found.Exists(live => live.Uid() == pod.Uid() && live.Status.PodIP == pod.Status.PodIP && ProbePods.Runs(live));
     }
 
     /// <summary>Only after a failure do other nodes run all their tests, to show whose fault it is.</summary>
@@ -119,15 +173,12 @@ internal sealed class TrafficProbe(ClusterScope scope, KubernetesApi api, Traffi
     /// <summary>A failure does not count if one of its pods has ended meanwhile, or if a policy may be its cause.</summary>
     private async Task<List<(TrafficTest Test, TrafficPath Path)>> ResultsAsync(IReadOnlyList<V1Node> nodes)
     {
-        var results = _answers
-            .OrderBy(answer => answer.Key, StringComparer.Ordinal)
-            .SelectMany(answer => answer.Value.Paths)
-            .ToList();
+        var results = Results.Where(result => !PodSample.Includes(result.Path)).ToList();
         if (!HasFailures && !results.Exists(result => result.Path.IsUntestable))
             return results;
 
         var remaining = (await TrafficTargets.ReadAsync(scope, api, nodes)).Pods.Select(pod => pod.Uid()).ToHashSet();
-        var policies = await NetworkPolicies.ReadAsync(scope, api, targets.Pods);
+        var policies = await NetworkPolicies.ReadAsync(scope, api);
         var working = results.Where(one => one.Path.Result == TrafficPath.Works).Select(one => one.Test);
         return results.ConvertAll(result => (result.Test, Excuse(result.Test, result.Path)));
 
@@ -151,4 +202,23 @@ internal sealed class TrafficProbe(ClusterScope scope, KubernetesApi api, Traffi
                 : path;
         }
     }
+}
+
+/// <param name="Nodes">The Ready nodes that answer over SSH.</param>
+/// <param name="Focus">The only node to test. Null for all.</param>
+internal sealed record TrafficRequest(IReadOnlyList<V1Node> Nodes, string? Focus)
+{
+    public bool HasVisits { get; init; }
+
+    /// <summary>All pods of the cluster, of which a sample is pinged. Null for no sample.</summary>
+    public IReadOnlyList<V1Pod>? Pods { get; init; }
+}
+
+internal static class Turn
+{
+    /// <summary>With a prime, readings at a regular interval do not return to the same few samples.</summary>
+    private const int Cycle = 9973;
+
+    /// <summary>A number that chooses another sample at each reading.</summary>
+    public static int Of(TimeProvider clock) => (int)(clock.GetUtcNow().ToUnixTimeMilliseconds() % Cycle);
 }

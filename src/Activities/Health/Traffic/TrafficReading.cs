@@ -15,6 +15,25 @@ internal sealed record TrafficReading(IReadOnlyList<TrafficPath> Paths)
 
     /// <summary>If set, the other nodes were asked only for comparison.</summary>
     public string? Focus { get; init; }
+
+    /// <summary>A test that ran out of time proves nothing if one of its nodes was busy. The other nodes are those on its way.</summary>
+    public TrafficPath UnlessBusy(TrafficPath path, params IEnumerable<string> others)
+    {
+        if (!path.HasTimedOut)
+            return path;
+
+        var involved = others.Prepend(path.To).Prepend(path.From).Where(Nodes.ContainsKey).ToList();
+        if (involved.Exists(node => Nodes[node].HasEvidence) || involved.Find(IsBusy) is not { } busy)
+            return path;
+
+        return path.Unknown($"The test ran out of time while '{busy}' was busy.");
+    }
+
+    public bool IsReached(string node, string kind = PathKinds.Node) =>
+        Paths.Any(path => path.Kind == kind && path.Result == TrafficPath.Works && path.Touches(node));
+
+    /// <summary>A silent node that nobody reaches is away, and not busy.</summary>
+    private bool IsBusy(string node) => Nodes[node].IsSlow || (Nodes[node].IsSilent && IsReached(node));
 }
 
 /// <param name="From">A node. Empty for a request of this host.</param>
@@ -28,6 +47,8 @@ internal sealed record TrafficPath(string From, string To, string Kind, string R
     public const string Fails = "fails";
     public const string NotTested = "not tested";
 
+    private static readonly string[] WordsOfTimeouts = ["no answer", "timed out", "timeout"];
+
     /// <summary>The path was not tested, although nothing excuses that.</summary>
     public bool IsUnknown { get; init; }
 
@@ -38,6 +59,15 @@ internal sealed record TrafficPath(string From, string To, string Kind, string R
     /// <summary>The program whose control has failed.</summary>
     [JsonIgnore]
     public ProgramFault? Fault { get; private init; }
+
+    /// <summary>The node at fault, if controls have shown it.</summary>
+    [JsonIgnore]
+    public string? Culprit { get; init; }
+
+    /// <summary>The programs that send the tests report this only in words.</summary>
+    [JsonIgnore]
+    public bool HasTimedOut =>
+        Result == Fails && WordsOfTimeouts.Any(words => Detail.Contains(words, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>The path was not tested for a known reason, which the status prints.</summary>
     [JsonIgnore]
@@ -61,12 +91,15 @@ internal static class PathKinds
 {
     public const string Node = "node";
     public const string Pod = "pod";
+    public const string RealPod = "real-pod";
+    public const string OwnPod = "own-pod";
     public const string FullSize = "full-size";
     public const string Webhook = "webhook";
     public const string Service = "service";
     public const string NewEndpoint = "new-endpoint";
     public const string Api = "api";
     public const string Dns = "dns";
+    public const string EachDns = "each-dns";
     public const string DnsServer = "dns-server";
     public const string Ingress = "ingress";
     public const string NewPod = "new-pod";
@@ -76,9 +109,20 @@ internal static class PathKinds
 /// <summary>The facts about a node that explain failing traffic.</summary>
 internal sealed record NodeNetwork
 {
+    public const string NoSourcePort = "Cannot assign requested address";
+
     private const int AddressesPerNode = 253;
 
+    /// <summary>The time that a test waits for its answer. An idle node runs its controls in a twentieth of it.</summary>
+    private const int SlowMilliseconds = 2000;
+
     public bool IsSilent { get; init; }
+
+    /// <summary>Even its tests on the loopback interface took long.</summary>
+    public bool IsSlow { get; init; }
+
+    /// <summary>The kernel had no local port for a new connection.</summary>
+    public bool LacksSourcePorts { get; init; }
 
     /// <summary>The interface that leads to the other nodes.</summary>
     public string Link { get; init; } = "";
@@ -104,6 +148,11 @@ internal sealed record NodeNetwork
     /// <summary>The iptables rules that dropped or untracked packets during failing tests, as in "raw PREROUTING -j DROP".</summary>
     public IReadOnlyList<string> DroppingRules { get; init; } = [];
 
+    /// <summary>The routes that reject the address of a failing test, as in "blackhole 10.244.4.8/29".</summary>
+    public IReadOnlyList<string> RejectingRoutes { get; init; } = [];
+
+    public bool HasEvidence => DroppingRules.Count > 0 || RejectingRoutes.Count > 0;
+
     public static NodeNetwork Of(ILookup<string, string> lines)
     {
         return new()
@@ -117,6 +166,9 @@ internal sealed record NodeNetwork
             LacksKubeProxy = lines.Contains("kube-proxy"),
             NotForwarding = [.. lines["no-forwarding"]],
             DroppingRules = [.. lines["drops"]],
+            RejectingRoutes = [.. lines["rejects"].Distinct()],
+            IsSlow = lines["delay"].Any(text => int.TryParse(text, out var delay) && delay >= SlowMilliseconds),
+            LacksSourcePorts = lines.SelectMany(texts => texts).Any(text => text.EndsWith(NoSourcePort, StringComparison.Ordinal)),
         };
 
         int? Number(string key) => int.TryParse(lines[key].FirstOrDefault(), out var number) ? number : null;

@@ -50,6 +50,8 @@ internal sealed class TrafficTargets
 
     public IEnumerable<V1Pod> Pods => _pods.Values.Union(_dns).Union(_ingress);
 
+    public IEnumerable<V1Pod> DnsServers => _dns;
+
     /// <summary>A few of the nodes on which DNS and ingress depend.</summary>
     public IEnumerable<string> Backends => _dns.Take(2).Concat(_ingress.Take(2)).Select(pod => pod.Spec.NodeName);
 

@@ -20,6 +20,8 @@ internal static class UsageKinds
     public const string Capacity = "capacity";
     public const string Start = "start";
     public const string Log = "log";
+    public const string Exec = "exec";
+    public const string Kubectl = "kubectl";
     public const string Secret = "secret";
     public const string Token = "token";
 }

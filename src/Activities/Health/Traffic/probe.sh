@@ -3,7 +3,7 @@
 # Arguments: traffic-probe NODE_ADDRESS POD_UID POD_ADDRESS DNS_NAME KIND,ADDRESS,TARGET...
 # Output: lines of a key and a value. The key of a test is its argument, and the value is a result and its cause:
 # 0 works, 1 fails in the network, 2 has another error, 3 needs the program that a line "broken PROGRAM CODE ERROR" names,
-# 4 does not apply to this node.
+# 4 does not apply to this node or pod.
 export LC_ALL=C
 shopt -s nullglob
 node_address=$2 pod_uid=$3 pod_address=$4 dns_name=$5
@@ -34,7 +34,7 @@ control() {
         grep) gives 0 '^/proc/self/status$' grep -ls '^Na[m_]e' /proc/self/status ;;
         ip) gives 0 'lo: .* mtu [0-9]' ip -o link show lo ;;
         nsenter) gives 0 '^works$' nsenter --net=/proc/self/ns/net "$BASH" -c 'echo works' ;;
-        socat) gives 1 refused "${@:2}" socat -u /dev/null TCP4:127.0.0.1:9 ;;
+        socat) gives 1 refused "${@:2}" socat -u /dev/null TCP4:127.0.0.1:9,connect-timeout=2 ;;
         ping) gives 0 ' 1 received' "${@:2}" ping -n -q -c 1 -W 2 -s 1400 127.0.0.1 ;;
         curl) gives 7 'to connect' "${@:2}" curl --silent --show-error --insecure --noproxy '*' --max-time 2 https://127.0.0.1:9 ;;
         dig) gives 9 'refused|no servers' "${@:2}" dig +tries=1 +time=2 -p 9 @127.0.0.1 "$dns_name" ;;
@@ -60,6 +60,13 @@ prove() {
     done < <(for program; do try_control "$program" & done)
 }
 
+# The time that the controls take shows whether the node is too busy to keep the time limits of its tests.
+prove_timed() {
+    local began=${EPOCHREALTIME/./}
+    prove socat ping curl dig
+    echo "delay $(((${EPOCHREALTIME/./} - began) / 1000))"
+}
+
 needs() {
     local program
     for program in timeout "$@"; do
@@ -72,7 +79,7 @@ needs() {
 send() {
     local line
     needs "$1" || return
-    output=$(timeout "${limit:-$((seconds + slack))}" "${@:3}" 2>&1)
+    output=$(timeout "$((seconds + slack))" "${@:3}" 2>&1)
     code=$?
     ((code)) || return 0
 
@@ -101,7 +108,7 @@ find_pod() {
 
 # The functions up to run_test take an address, a port if they need one, and the command that enters a pod.
 connects() {
-    limit=$seconds send socat 124 "${@:3}" socat -u /dev/null "TCP4:$1:$2"
+    send socat none "${@:3}" socat -u /dev/null "TCP4:$1:$2,connect-timeout=$seconds"
 }
 
 # A refusal proves both directions too.
@@ -116,6 +123,17 @@ reaches() {
 
 pings() {
     send ping 1 "${@:2}" ping -n -q -c 1 -W "$seconds" -s "${payload:-56}" "$1"
+}
+
+# A pod may ignore pings, but its kernel still answers ARP. With Cilium, the node has no such entry.
+is_attached() {
+    pings "$1" && return
+    result=$?
+    ((result == 1)) || return "$result"
+    send ip none ip -4 neighbour show to "$1" || return
+    [[ $output =~ FAILED|INCOMPLETE|PERMANENT ]] || return 4
+    echo "no answer, and the node's ARP entry is ${BASH_REMATCH[0]}"
+    return 1
 }
 
 # Cilium sets the MTU on the route, flannel on the interface.
@@ -180,23 +198,25 @@ run_test() {
     local address=${1#*,} output code result
     address=${address%,*}
     case ${1%%,*} in
-        pod | full-size | api | dns | outbound) needs "${pod_programs[@]}" || return ;;
+        pod | real-pod | full-size | api | dns | each-dns | outbound) needs "${pod_programs[@]}" || return ;;
     esac
     case ${1%%,*} in
-        # The kubelet logs an error for each connection without a TLS handshake.
+        # The kubelet logs an error for each connection without a TLS handshake. If it is slow, its kernel still answers.
         node)
             answers "https://$address:10250/healthz"
             result=$?
-            ((result == 0 || result == 3 || code == 28)) && return "$result"
+            ((result == 0 || result == 3)) && return "$result"
             reaches "$address" 10250
             ;;
         pod) pings "$address" "${in_pod[@]}" && reaches "$address" 9 "${in_pod[@]}" ;;
+        real-pod) pings "$address" "${in_pod[@]}" ;;
+        own-pod) is_attached "$address" ;;
         full-size) pings_at_full_size "$address" "${in_pod[@]}" ;;
         webhook | new-endpoint) reaches "$address" 9 ;;
         service) connects "$address" 443 ;;
         api) answers "https://$address/livez" "${in_pod[@]}" ;;
         outbound) answers "https://$address:10250/healthz" "${in_pod[@]}" ;;
-        dns) resolves "$address" "${in_pod[@]}" ;;
+        dns | each-dns) resolves "$address" "${in_pod[@]}" ;;
         dns-server) resolves "$address" ;;
         outside-name) forwards "${address%:*}" "${address#*:}" ;;
         ingress) answers "http://$address/.masterplan/ready" ;;
@@ -228,6 +248,17 @@ dropping_rules() {
         /-j (DROP|REJECT|NOTRACK|CT --notrack)/ && !/KUBE-|CILIUM|169\.254\.169\.254/ { $2 = table; print }'
 }
 
+# Takes the failed tests.
+rejecting_routes() {
+    local test kind range
+    for test; do
+        test=${test#*,}
+        ip -4 route show match "${test%,*}"
+    done | while read -r kind range _; do
+        [[ $kind =~ ^(blackhole|unreachable|prohibit)$ ]] && echo "rejects $kind $range"
+    done
+}
+
 describe_network() {
     local link name routes settings=/proc/sys/net addresses=(/var/lib/cni/networks/cbr0/[0-9]*)
     if needs ip >/dev/null; then
@@ -254,7 +285,7 @@ main() {
     prove timeout
     prove grep ip nsenter
     [[ $pod_uid ]] && find_pod
-    prove socat ping curl dig
+    prove_timed
     for test; do
         run_test "$test" >/dev/null &
         started[$test]=$!
@@ -276,6 +307,8 @@ main() {
     done
     wait
     dropping_rules | grep -vxF "$rules" | sed 's/^[^ ]*/drops/'
+    rejecting_routes "${failed[@]}"
+    prove_timed
     [[ $(connects 127.0.0.1 10256) != *refused* ]] || echo "kube-proxy stopped"
 }
 

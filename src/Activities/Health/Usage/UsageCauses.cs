@@ -15,7 +15,7 @@ internal static class UsageCauses
         [TrafficParts.Ingress, "traefik", StaticPods.Haproxy, StaticPods.KubeProxy];
 
     private static readonly string[] OfNetwork =
-        ["machine", "flanneld", TrafficParts.NodeToNode, TrafficParts.PodNetwork, TrafficParts.Mtu];
+        ["machine", "flanneld", TrafficParts.NodeToNode, TrafficParts.PodNetwork, TrafficParts.Mtu, TrafficParts.SourcePorts];
 
     /// <summary>A user's way crosses many nodes, so a fault on another one may be the cause.</summary>
     public static bool Explains(Condition fault, Condition effect)
@@ -42,6 +42,8 @@ internal static class UsageCauses
             Room or Capacity => OfNode.Contains(part),
             Start => isNear && (OfNode.Contains(part) || part is TrafficParts.Cni or "flanneld" or "cilium"),
             Log => isNear && (OfNode.Contains(part) || part is StaticPods.KubeProxy or "keys"),
+            Exec => stopsWrites || part == Log || (isNear && (OfNode.Contains(part) || part is "keys" or TrafficParts.SourcePorts)),
+            Kubectl => stopsWrites || part is Write or Creation or TrafficParts.Admission || BreaksBackend(fault, effect),
             Secret or Token => stopsWrites || (isNear && part is "keys" or "etcd"),
             _ => false,
         };

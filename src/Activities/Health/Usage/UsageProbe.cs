@@ -23,6 +23,8 @@ internal sealed class UsageProbe(ClusterScope scope, KubernetesApi api)
 
     public required IReadOnlyList<string> ReadyNodes { get; init; }
 
+    public bool TriesCommands { get; init; }
+
     public static TrafficPath PathTo(string subject, string kind) =>
         new("", subject, kind, TrafficPath.Works);
 
@@ -32,6 +34,7 @@ internal sealed class UsageProbe(ClusterScope scope, KubernetesApi api)
             ApiAddresses.TestAsync(this),
             WorkerPorts.TestAsync(this),
             DependentKinds.TestAsync(this),
+            TriesCommands ? EverydayCommands.TestAsync(this) : Task.FromResult<TrafficPath[]>([]),
             ThroughEachMasterAsync(),
             ThroughOneMasterAsync());
         return [.. paths.SelectMany(some => some)];

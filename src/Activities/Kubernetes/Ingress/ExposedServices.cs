@@ -144,7 +144,7 @@ public static class ExposedServices
         IsOurs(service.Companion)
         && service.Companion!["status"]?["loadBalancer"]?["ingress"] is JsonArray { Count: > 0 };
 
-    private static Dictionary<string, string> TakenPorts(ClusterPlan plan)
+    internal static Dictionary<string, string> TakenPorts(ClusterPlan plan)
     {
         var taken = new Dictionary<string, string>
         {

@@ -91,7 +91,7 @@ internal static class NodePrograms
         Vital("sudo", Sudo, "`-n`, without a password for `core`", NoCommand),
         Vital("timeout", Coreutils, "`--kill-after`", NoCommand)
             .TriedBy("timeout --kill-after=5 5 \"$BASH\" -c 'echo works'"),
-        Vital("bash", Bash, "`-s`, `-e`, associative arrays, `mapfile`, process substitution",
+        Vital("bash", Bash, "`-s`, `-e`, associative arrays, `mapfile`, `EPOCHREALTIME`, process substitution",
                 "no test and no 'Run command' runs")
             .TriedBy("declare -A known; mapfile -t lines < <(echo WORKS); known[one]=${lines[0],,}; echo \"${known[one]}\""),
         Vital("sh", Sh, "`-s`, `-c`", NoFiles)
@@ -112,8 +112,6 @@ internal static class NodePrograms
             .TriedBy("unshare --help", "--propagation"),
         Useful("xargs", Findutils, "`-r`", "the remedy that releases pod addresses fails")
             .TriedBy("xargs -r \"$BASH\" -c 'echo $0' <<<works"),
-        Useful("pkill", Procps, "`-x`", "the remedies that restart a pod fail")
-            .TriedBy("pkill --help", "--exact"),
     ];
 
     private static NodeProgram[] ForFiles() =>
@@ -194,13 +192,13 @@ internal static class NodePrograms
                 "nothing can be downloaded, and HTTP cannot be tested")
             .TriedBy("curl --silent --show-error --insecure --noproxy '*' --max-time 2 --config - <<<'url = https://127.0.0.1:9'",
                 "^curl: \\(7\\)"),
-        Vital("socat", Socat, "`-u`, `-t`, `TCP4`, `UNIX-CONNECT`", "TCP connections cannot be tested")
-            .TriedBy("socat -u /dev/null TCP4:127.0.0.1:9", "refused"),
+        Vital("socat", Socat, "`-u`, `-t`, `TCP4`, `connect-timeout`, `UNIX-CONNECT`", "TCP connections cannot be tested")
+            .TriedBy("socat -u /dev/null TCP4:127.0.0.1:9,connect-timeout=2", "refused"),
         Vital("ping", Iputils, "`-c`, `-W`, `-s`", "traffic between pods cannot be tested")
             .TriedBy("ping -n -q -c 1 -W 2 -s 1400 127.0.0.1", " 1 received"),
         Vital("dig", Bind, "`+tries`, `+time`", "DNS cannot be tested")
             .TriedBy("dig +tries=1 +time=2 -p 9 @127.0.0.1 localhost", "refused|no servers"),
-        Vital("ip", Iproute, "`-o`, `address show to`, `link`, `route`", NoPodTraffic)
+        Vital("ip", Iproute, "`-o`, `address show to`, `link`, `route`, `neighbour`", NoPodTraffic)
             .TriedBy("ip -4 -o address show to 127.0.0.1", " lo +inet "),
         Vital("ss", Iproute, "`-Hltnp`", "busy ports cannot be found, so no master is configured")
             .TriedBy("ss -Hltnp >/dev/null && ss -V", "iproute2"),
@@ -230,7 +228,7 @@ internal static class NodePrograms
             .TriedBy("/usr/sbin/sysctl -n kernel.ostype", "^Linux$"),
         Useful("/usr/sbin/modprobe", Kmod, "", "the spec's kernel modules cannot be loaded")
             .TriedBy("/usr/sbin/modprobe --version", "kmod"),
-        Vital("crictl", CriTools, "`pods`, `ps`, `logs`, `pull`, `inspecti`, `stopp`, `exec --sync`, `-o json`",
+        Vital("crictl", CriTools, "`pods`, `ps`, `logs`, `pull`, `inspecti`, `stop`, `stopp`, `exec --sync`, `-o json`",
                 "static pods cannot be read or replaced")
             .TriedBy("crictl --version", "crictl version"),
         Useful("ctr", Containerd, "`run --rm`, `images mount`", "flags cannot be checked, and backups cannot be drilled")

@@ -57,7 +57,11 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
         foreach (var node in accepted.Behind(scope.Plan))
         {
             await HooksOf(scope).PreviewAsync(node.Name, HookPhase.Before);
-            await new SettingsTrial(scope, node, accepted.Of(node)).PreviewAsync();
+            var trial = new SettingsTrial(scope, node, accepted.Of(node));
+            foreach (var fault in await trial.LackOfRoomAsync())
+                scope.Preview.Obstacles.Enqueue($"{fault.Path}: {fault.Message}");
+
+            await trial.PreviewAsync();
             await HooksOf(scope).PreviewAsync(node.Name, HookPhase.After);
         }
 
@@ -117,8 +121,8 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
             return waiting;
 
         List<ConfigurationFault> faults = [.. await new SettingsTrial(scope, first, accepted.Of(first)).CheckAsync()];
-        foreach (var node in nodes)
-            faults.AddRange(await new SettingsTrial(scope, node, accepted.Of(node)).TakenPathsAsync());
+        foreach (var trial in nodes.Select(node => new SettingsTrial(scope, node, accepted.Of(node))))
+            faults.AddRange([.. await trial.TakenPathsAsync(), .. await trial.LackOfRoomAsync()]);
 
         if (faults.Count > 0)
             throw new ConfigurationException($"Node '{first.Name}' keeps its old settings. The spec", faults);

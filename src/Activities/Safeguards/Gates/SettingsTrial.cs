@@ -2,6 +2,7 @@ using System.Data.Common;
 using Masterplan.Activities.Driver;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
+using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
@@ -103,6 +104,32 @@ internal sealed class SettingsTrial(ClusterScope scope, PlannedNode planned, Nod
         await using var node = await scope.OpenAsync(planned.Name);
         var taken = await SettingsInventory.TakenPathsAsync(node, _wanted, scope.CancellationToken);
         return [.. taken.Select(TakenPathFault)];
+    }
+
+    /// <summary>No gate shows that a node is full, because its new pod takes the place of the probe's old one.</summary>
+    public async Task<IReadOnlyList<ConfigurationFault>> LackOfRoomAsync()
+    {
+        var limit = MostPodsOf(_wanted);
+        if (limit >= MostPodsOf(accepted) || await scope.FindApiServerAsync() is not { } api)
+            return [];
+
+        var pods = await api.PodsOnAsync(planned.Name, scope.CancellationToken);
+        var running = pods.Count(pod => pod.Status?.Phase is not ("Succeeded" or "Failed"));
+        if (running < limit)
+            return [];
+
+        var pool = scope.Plan.Spec.Pools().First(pool => pool.Name == planned.PoolName).Path;
+        var message = $"'{planned.Name}' runs {running} pods, so a limit of {limit} leaves no room for another. "
+            + "Choose a higher limit, or move pods to other nodes first.";
+        return [new($"{pool}.kubelet.maxPods", message)];
+    }
+
+    /// <summary>The kubelet takes 0 for its default too.</summary>
+    private static int MostPodsOf(NodeSettings settings)
+    {
+        const int Default = 110;
+        var limit = settings.Kubelet.ToJson().Integer("maxPods") ?? 0;
+        return limit > 0 ? limit : Default;
     }
 
     private ConfigurationFault TakenPathFault(string path)

@@ -18,6 +18,9 @@ internal sealed record ClusterLook(ClusterSnapshot Snapshot, IReadOnlyList<KeptV
     /// <summary>Nothing else is read then, because old keys and addresses would show faults that do not exist.</summary>
     public OldRecordsException? Lag { get; private init; }
 
+    /// <summary>When the expensive parts began to be read.</summary>
+    public DateTimeOffset Began { get; private init; } = Snapshot.At;
+
     private DateTimeOffset CompleteAt { get; init; }
 
     /// <summary>Keeps the expensive parts of a recent look.</summary>

@@ -3,11 +3,13 @@ using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Drills;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Health;
+using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Patches;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Repair;
 using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Specs;
 using Masterplan.Operations.Approvals;
@@ -72,13 +74,26 @@ internal sealed class ClusterStatusReader(
         var snapshot = status.HasUnreadableSecret ? look.Snapshot : await observer.TakeAsync(SnapshotParts.Records, look.Snapshot);
 
         var work = await runs.ReadAsync(cluster, cancellationToken);
-        var conditions = Conditions.Of(snapshot).Select(condition => BlockedRemedies.Clear(condition, work));
+        var advised = await AdviseAsync(snapshot, look, cancellationToken);
+        var conditions = advised.Select(condition => BlockedRemedies.Clear(condition, work));
         status = status with { Conditions = [.. conditions, .. CareConditions.Of(status)] };
         var halfway = await unfinished.FindAsync(status, plan, cancellationToken);
         var missing = await MissingWorkflows.FindAsync(services, plan.Spec, cancellationToken);
         var lost = await services.GetRequiredService<LostRuns>().FindAsync(snapshot, cancellationToken);
         var database = DatabaseConditions.Of(services.GetRequiredService<IStoreStatus>());
         return status with { Conditions = [.. status.Conditions, .. halfway, .. missing, .. lost, .. database] };
+    }
+
+    /// <summary>Adds to the advice what has been tried, and what the server is going to do.</summary>
+    private async Task<IEnumerable<Condition>> AdviseAsync(ClusterSnapshot snapshot, ClusterLook look, CancellationToken cancellationToken)
+    {
+        var conditions = await services.GetRequiredService<TriedRemedies>()
+            .WithdrawAsync(snapshot.Cluster, [.. Conditions.Of(snapshot)], look.Began, snapshot.Runs.Count > 0, cancellationToken);
+        if (!conditions.Exists(condition => condition is { IsOfFailedNode: true, IsFinding: true }))
+            return conditions;
+
+        var repairs = await services.GetRequiredService<RepairRecords>().ReadAsync(snapshot.Cluster, cancellationToken);
+        return conditions.Select(condition => ComingRepair.AddTo(condition, snapshot, repairs));
     }
 
     private async Task<ClusterStatus> DescribeAsync(ClusterPlan plan, ClusterLook look, CancellationToken cancellationToken)

@@ -8,11 +8,14 @@ internal static class PathTexts
     {
         [PathKinds.Node] = "Node to node",
         [PathKinds.Pod] = "Pod to pod",
+        [PathKinds.RealPod] = "Running pods",
+        [PathKinds.OwnPod] = "Node to its pods",
         [PathKinds.FullSize] = "Large packets",
         [PathKinds.Webhook] = "Master to pod",
         [PathKinds.Service] = "Services",
         [PathKinds.Api] = "Pod to API",
         [PathKinds.Dns] = "DNS",
+        [PathKinds.EachDns] = "Each DNS server",
         [PathKinds.DnsServer] = "CoreDNS pods",
         [PathKinds.Ingress] = "Ingress",
         [PathKinds.Admission] = "Admission",
@@ -34,6 +37,8 @@ internal static class PathTexts
         [UsageKinds.Capacity] = "Capacity",
         [UsageKinds.Start] = "Pending pods",
         [UsageKinds.Log] = "Logs",
+        [UsageKinds.Exec] = "kubectl exec",
+        [UsageKinds.Kubectl] = "kubectl",
         [UsageKinds.Secret] = "Secrets",
         [UsageKinds.Token] = "Tokens",
     };

@@ -112,21 +112,19 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
         + "or the mirror of the spec. "
         + $"`masterplan artifacts list {Name}` shows what they must serve.";
 
-    private const string ApplyAgain = "If `apply` started the run, "
-        + "repeat it with the corrected file instead.";
+    /// <summary>The end of a sentence about a wrong spec.</summary>
+    public const string BootstrapAgain = $"cancel this run and run `masterplan bootstrap {Name} --spec FILE` with the corrected file.";
+
+    public const string ApplyAgain = "repeat `masterplan apply` with the corrected file, which replaces this run.";
 
     private static readonly Advice Spec = new(
-        "Correct the listed values. If they are in the spec, "
-        + $"cancel this run and apply a corrected one with `masterplan bootstrap {Name} --spec FILE`. "
-        + $"{ApplyAgain}",
-        CorrectSpec);
+        $"Correct the listed values. If they are in the spec, {BootstrapAgain}", CorrectSpec);
 
     private static readonly Advice Applications = new(
         "Repair what the message names; "
         + "`kubectl describe` shows why a pod does not start or an object does not end. "
-        + "If the manifest or chart is wrong, "
-        + $"cancel this run and run `masterplan bootstrap {Name} --spec FILE`. "
-        + $"{ApplyAgain} If it needs a port or volume of an object that has left the spec, "
+        + $"If the manifest or chart is wrong, {BootstrapAgain} "
+        + "If it needs a port or volume of an object that has left the spec, "
         + "first apply a spec that has neither.",
         CorrectSpec);
 

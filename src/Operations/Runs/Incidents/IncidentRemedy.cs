@@ -27,7 +27,11 @@ internal static class IncidentRemedy
     public static string Of(Incident incident, string? cluster)
     {
         var advice = incident.SkipRefusal is null ? Find(incident) : Find(incident).WithoutSkip();
-        return advice.Text.Replace(Name, cluster is { Length: > 0 } ? cluster : Name, StringComparison.Ordinal);
+        var text = advice.Text;
+        if (incident.RootWorkflow == WorkflowIds.Apply)
+            text = text.Replace(BootstrapAgain, ApplyAgain, StringComparison.Ordinal);
+
+        return text.Replace(Name, cluster is { Length: > 0 } ? cluster : Name, StringComparison.Ordinal);
     }
 
     public static bool MaySkip(params IEnumerable<Incident> incidents) => incidents.All(incident => incident.SkipRefusal is null);

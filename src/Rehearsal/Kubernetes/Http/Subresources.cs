@@ -1,3 +1,4 @@
+using Masterplan.Activities.Health.Usage;
 using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsal.Kubernetes.Access;
 using Masterplan.Rehearsal.Kubernetes.Api;
@@ -18,6 +19,12 @@ public sealed class Subresources(ApiServer server)
     {
         if (info.Subresource == "log" && KubeletLogs.Serves(server, info))
             return;
+        if (info.Subresource == "exec" && context.Request.Query["command"] == EverydayCommands.Name)
+        {
+            KubeletLogs.Reach(server, Cluster.Objects.Get(type, info.Scope, info.Name), "create");
+            return;
+        }
+
         if (info.Subresource is "log" or "exec" or "attach" or "portforward")
             throw new ApiException(405, "MethodNotAllowed", "No container runs in this simulated cluster.");
         var body = await ResourceHandler.ReadBody(context) ?? [];

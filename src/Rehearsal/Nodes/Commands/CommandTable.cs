@@ -14,7 +14,7 @@ public sealed class CommandTable
     private const long UsedMemory = 1L << 30;
 
     /// <summary>Flatcar has these too. People type them, and Masterplan does not.</summary>
-    private static readonly string[] OnlyOfPeople = ["hostname", "nft", "mount", "umount"];
+    private static readonly string[] OnlyOfPeople = ["pkill", "hostname", "nft", "mount", "umount"];
 
     private static readonly string[] NetworkDevices = ["/dev/tcp", "/dev/udp"];
 
@@ -111,7 +111,11 @@ public sealed class CommandTable
             return RunUnknown("bash");
 
         var hasEmptyChain = _machine.Network.Has(NetworkFault.EmptyChain) && _machine.Network.FollowsEndpoints;
-        return Ok(hasEmptyChain ? $"empty-chain c0ffee {NetworkStack.Chain}\n{NodeVitals.End}" : NodeVitals.End);
+        var proxy = _machine.Containers.Pods.SelectMany(pod => pod.Containers).FirstOrDefault(one => one.Name == "kube-proxy");
+        if (!hasEmptyChain || proxy is null)
+            return Ok(NodeVitals.End);
+
+        return Ok($"empty-chain {proxy.Id[..13]} {NetworkStack.Chain}\n{NodeVitals.End}");
     }
 
     private CommandResult RunUnknown(string program) =>

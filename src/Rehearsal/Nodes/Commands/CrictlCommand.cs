@@ -26,11 +26,13 @@ public sealed class CrictlCommand(SimulatedMachine machine)
             case ["exec", "--sync", "--timeout", var seconds, var id, .. var argv]:
                 return await ExecuteAsync(
                     id, JobScript.Of([.. argv]), int.Parse(seconds), invocation.Cancellation);
-            case ["stopp", ..] when !machine.Units.IsActive("kubelet"):
+            case ["stop", var id]:
+                return await StopContainerAsync(id);
+            case ["stopp", ..] when !machine.Units.IsActive("kubelet.service"):
                 // Only the kubelet removes what is left of a pod.
                 return Ok();
             case ["stopp", .. var ids]:
-                await Task.WhenAll(machine.Containers.Pods.Where(pod => ids.Any(IdOf(pod).StartsWith)).Select(pod => pod.Stop()));
+                await Task.WhenAll(machine.Containers.Pods.Where(pod => ids.Any(IdOf(pod).StartsWith)).Select(pod => pod.StopSandbox()));
                 return Ok();
             case ["pull", var image] when machine.Containers.Refusal(image, isOfKubelet: false) is { } refusal:
                 return Fail(1, $"FATA[0000] pulling image: {refusal}");
@@ -42,6 +44,12 @@ public sealed class CrictlCommand(SimulatedMachine machine)
             default:
                 return Fail(1, $"crictl: a simulated node does not know '{string.Join(' ', invocation.Arguments)}'");
         }
+    }
+
+    private async Task<CommandResult> StopContainerAsync(string id)
+    {
+        var stopped = await Task.WhenAll(machine.Containers.Pods.Select(pod => pod.StopContainer(id)));
+        return stopped.Contains(true) ? Ok() : Fail(1, $"FATA[0000] container \"{id}\": not found");
     }
 
     private async Task<CommandResult> ExecuteAsync(

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Nodes;
 using Masterplan.Rehearsal.Kubernetes.Api;
+using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Nodes.Commands;
 using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
 
@@ -22,6 +23,9 @@ public enum NetworkFault
 
     /// <summary>The empty chain has another name, so the next kube-proxy writes the rule.</summary>
     RenamedChain,
+
+    /// <summary>The CNI plugin has lost its list of addresses, and gives new pods those of running pods.</summary>
+    ForgottenAddresses,
 }
 
 /// <summary>One machine's part of the data plane. Unlike on a real node, routes and rules end with the program that wrote them.</summary>
@@ -33,6 +37,8 @@ public sealed class NetworkStack(SimulatedMachine machine)
     internal const string Chain = "endpoint-5OJB2KTY-kube-system/kube-dns/tcp/dns-tcp__10.244.1.2/53";
 
     private const string PortFile = "/run/flannel/vxlan-port";
+
+    private const string BlackholeFile = "/run/network-faults/blackhole";
 
     private static readonly string[] Links = ["all", "eth0", "flannel.1", "cni0"];
 
@@ -48,6 +54,15 @@ public sealed class NetworkStack(SimulatedMachine machine)
     public bool FollowsEndpoints => machine.Ports.All.Any(listener => listener.Process == "kube-proxy");
 
     public DateTimeOffset? KubeletStartedAt { get; private set; }
+
+    /// <summary>The range of a route that discards packets. A reboot clears it.</summary>
+    public string? Blackhole
+    {
+        get => machine.Disk.ReadText(BlackholeFile) is { Length: > 0 } range ? range : null;
+        set => machine.Disk.WriteText(BlackholeFile, value ?? "");
+    }
+
+    internal bool LacksSourcePorts => new KernelCommands(machine).ValueOf("net.ipv4.ip_local_reserved_ports") == "32768-60999";
 
     private bool RunsPodNetwork => machine.Units.IsActive("flanneld.service") || Runs("cilium-agent");
 
@@ -81,6 +96,15 @@ public sealed class NetworkStack(SimulatedMachine machine)
         else if (Has(fault))
             machine.Disk.Delete(FileOf(fault));
     }
+
+    public bool Discards(string? address) =>
+        Blackhole is { } range && IPAddress.TryParse(address, out var target) && IPNetwork.Parse(range).Contains(target);
+
+    /// <summary>The host port of a pod gets the connections before any program of the node.</summary>
+    public bool GivesAwayPort(int port) => machine.Containers.Pods
+        .Where(worker => !worker.Pod.Flag("spec", "hostNetwork") && worker.Containers.Any(container => container.State == "running"))
+        .SelectMany(worker => worker.Pod.Items("spec", "containers"))
+        .Any(container => container.Items("ports").Any(one => one.Number("hostPort") == port));
 
     public bool Runs(string container) =>
         machine.Containers.Pods.Any(pod => pod.Containers.Any(one => one.Name == container && one.State == "running"));
@@ -119,6 +143,15 @@ public sealed class NetworkStack(SimulatedMachine machine)
                 return Ok();
             case ["iptables", "-t", "raw", "-I" or "-A" or "-D", "PREROUTING", .., var port, "-j", "DROP"] when port == $"{VxlanPort}":
                 Set(NetworkFault.DroppedVxlan, !argv.Contains("-D"));
+                return Ok();
+            case ["ip", "route", "add", "blackhole", var range] when IPNetwork.TryParse(range, out _):
+                Blackhole = range;
+                return Ok();
+            case ["ip", "route", "del" or "delete", "blackhole", var range] when range == Blackhole:
+                Blackhole = null;
+                return Ok();
+            case ["rm", "-rf", "/var/lib/cni/networks/cbr0"]:
+                Set(NetworkFault.ForgottenAddresses);
                 return Ok();
             case ["nft", "delete", "table", "ip", "kube-proxy"]:
                 Set(NetworkFault.LostServiceRules);

@@ -35,14 +35,23 @@ internal sealed class ProbeCommand(SimulatedMachine machine, string podUid, stri
         if (ProgramsOf(test[0]).FirstOrDefault(machine.Programs.Lacks) is { } missing)
             return $"3 {missing}";
 
+        if (Stack.LacksSourcePorts && test[0] is "service" or "webhook" or "new-endpoint")
+            return "2 socat 1 E connect(5, AF=2, 16): Cannot assign requested address";
+        if (Stack.LacksSourcePorts && test[0] is "node" or "ingress" or "route" or "dns-server")
+            return "1";
         if (test is ["route", var worker, _])
             return Route(worker);
+        if (Stack.Discards(test[1]))
+            return $"1\nrejects blackhole {Stack.Blackhole}";
 
         return Passes(test) ? "0" : "1";
     }
 
     private string Route(string worker)
     {
+        if (Stack.GivesAwayPort(80))
+            return "1 status 404";
+
         var request = new IngressRequest(machine.World, "probe.masterplan.invalid");
         var answer = request.Send(new($"http://{worker}/health"));
         return answer.ExitCode switch
@@ -60,9 +69,11 @@ internal sealed class ProbeCommand(SimulatedMachine machine, string podUid, stri
         {
             "node" or "ingress" or "ingress-address" or "route" => ["curl"],
             "pod" => [.. toEnter, "ping", "socat"],
+            "real-pod" => [.. toEnter, "ping"],
+            "own-pod" => ["ping"],
             "full-size" => [.. toEnter, "ip", "ping"],
             "api" or "outbound" => [.. toEnter, "curl"],
-            "dns" => [.. toEnter, "dig"],
+            "dns" or "each-dns" => [.. toEnter, "dig"],
             "dns-server" or "outside-name" => ["dig"],
             _ => ["socat"],
         };
@@ -93,7 +104,9 @@ internal sealed class ProbeCommand(SimulatedMachine machine, string podUid, stri
     private bool Passes(string[] test) => test switch
     {
         ["node", var address, _] => machine.World.Network.At(address) is { IsUp: true } other && Admits(machine, other, "tcp", 10250),
-        ["pod", _, var node] => CanSend && ReachesPodsOn(node),
+        ["pod" or "real-pod", var address, var node] => CanSend && ReachesPod(node, address),
+        ["own-pod", ..] => true,
+        ["each-dns", var address, var node] => CanSend && ReachesPod(node, address) && Resolves(),
         ["full-size", _, var node] => CanSend && ReachesPodsOn(node) && HaveFullMtu(machine, MachineOf(node)!),
         ["webhook", _, var node] => ReachesPodsOn(node),
         ["service" or "new-endpoint", ..] => Stack.HasServiceRules,
@@ -115,6 +128,9 @@ internal sealed class ProbeCommand(SimulatedMachine machine, string podUid, stri
 
     private IEnumerable<SimulatedMachine> Behind(Uri url) => IngressRequest.MachinesAt(machine.World, url);
 
+    private bool ReachesPod(string? node, string? address) =>
+        ReachesPodsOn(node) && !Stack.Discards(address) && (node == machine.Name || !MachineOf(node)!.Network.Discards(address));
+
     private bool ReachesPodsOn(string? node)
     {
         if (node == machine.Name)
@@ -134,7 +150,8 @@ internal sealed class ProbeCommand(SimulatedMachine machine, string podUid, stri
         var backends = Objects.Find("endpointslices", scope, service.Name()).Items("endpoints")
             .Where(endpoint => endpoint.Flag("conditions", "ready"))
             .ToList();
-        return backends.Count > 0 && backends.TrueForAll(endpoint => ReachesPodsOn(endpoint.Text("nodeName")));
+        return backends.Count > 0
+            && backends.TrueForAll(endpoint => ReachesPod(endpoint.Text("nodeName"), endpoint.Texts("addresses").FirstOrDefault()));
     }
 
     private bool Resolves() =>

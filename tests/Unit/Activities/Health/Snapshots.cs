@@ -27,7 +27,7 @@ internal static class Snapshots
         Members = Masters("123"),
         ReadyApiServers = Masters("123"),
         Instances = new([]),
-        Nodes = new(Plan.AllNodes.ToDictionary(node => node.Name, _ => Node("True"))),
+        Nodes = new(Plan.AllNodes.ToDictionary(node => node.Name, node => Node(node.Name, "True"))),
         Machines = Plan.AllNodes.ToImmutableDictionary(node => node.Name, node => new Observed<MachineFacts>(FactsOf(node))),
         UnreadyStaticPods = new([]),
         Workloads = new([new(Dns, 2, 2, false)]),
@@ -59,11 +59,12 @@ internal static class Snapshots
 
     public static ClusterSnapshot WithNotReady(this ClusterSnapshot snapshot, string node) => snapshot with
     {
-        Nodes = new(snapshot.Nodes.Value!.ToImmutableDictionary().SetItem(node, Node("Unknown"))),
+        Nodes = new(snapshot.Nodes.Value!.ToImmutableDictionary().SetItem(node, Node(node, "Unknown"))),
         ReadyApiServers = [.. snapshot.ReadyApiServers.Except([node])],
     };
 
-    private static V1Node Node(string ready) => new() { Status = new() { Conditions = [new() { Type = "Ready", Status = ready }] } };
+    private static V1Node Node(string name, string ready) =>
+        new() { Metadata = new() { Name = name }, Status = new() { Conditions = [new() { Type = "Ready", Status = ready }] } };
 
     private static MachineFacts FactsOf(PlannedNode node) => new()
     {

@@ -80,14 +80,17 @@ public sealed class ProbeScriptTests : IDisposable
     [Theory]
     [InlineData("webhook", "socat", Refused, "works")]
     [InlineData("service", "socat", Refused, "fails Connection refused")]
-    [InlineData("webhook", "socat", "exit 124", "fails no answer")]
+    [InlineData("webhook", "socat", "echo 'E connecting to AF=2 10.0.0.2:9: Connection timed out'; exit 1", "fails Connection timed out")]
+    [InlineData("webhook", "socat", "exit 124", "not tested")]
     [InlineData("webhook", "socat", "echo 'E connect(5): No route to host'; exit 1", "fails No route to host")]
     [InlineData("webhook", "socat", "echo 'E socket(2, 1, 6): Too many open files'; exit 1", "not tested")]
     [InlineData("webhook", "socat", "echo 'nsenter: reassociate: Operation not permitted'; exit 1", "not tested")]
     [InlineData("pod", "ping", "exit 1", "fails no answer")]
     [InlineData("pod", "ping", "echo 'ping: connect: Network is unreachable'; exit 2", "fails Network is unreachable")]
     [InlineData("pod", "ping", "kill -SEGV $$", "not tested")]
-    [InlineData("node", "curl", "echo 'curl: (28) Connection timed out'; exit 28", "fails (28) Connection timed out")]
+    [InlineData("node", "curl", "echo 'curl: (28) Connection timed out'; exit 28", "works")]
+    [InlineData("real-pod", "ping", "exit 1", "fails no answer")]
+    [InlineData("each-dns", "dig", "exit 9", "fails no answer")]
     [InlineData("node", "curl", "exit 35", "works")]
     [InlineData("ingress", "curl", "exit 52", "fails no answer")]
     [InlineData("ingress", "curl", "echo 'curl: (27) Out of memory'; exit 27", "not tested")]
@@ -135,6 +138,38 @@ public sealed class ProbeScriptTests : IDisposable
         (path.Result, path.IsUnknown).ShouldBe((result, false));
 
         static string Reply(string? status) => status is null ? "exit 9" : $"echo 'status: {status}'";
+    }
+
+    [Theory]
+    [InlineData("FAILED", "fails")]
+    [InlineData("lladdr 02:00:00:00:00:01 PERMANENT", "fails")]
+    [InlineData("lladdr 02:00:00:00:00:01 REACHABLE", "not tested")]
+    [InlineData("", "not tested")]
+    public async Task A_pod_that_answers_no_ping_is_cut_off_only_if_it_answers_no_ARP(string entry, string result)
+    {
+        Answer("ping", "exit 1");
+        _node.Write("ip", $"case \"$*\" in *neighbour*) echo '10.0.0.2 dev cni0 {entry}' ;; *) echo '1: lo: <UP> mtu 1450 qdisc' ;; esac");
+
+        var path = (await ProbeAsync([PathKinds.OwnPod])).Paths.ShouldHaveSingleItem().Path;
+
+        (path.Result, path.IsUnknown).ShouldBe((result, false));
+    }
+
+    [Fact]
+    public async Task Routes_that_reject_a_failing_address_and_a_lack_of_source_ports_are_evidence()
+    {
+        Answer("socat", "echo 'E connect(5, AF=2 10.0.0.2:443, 16): Cannot assign requested address'; exit 1");
+        _node.Write("ip", """
+            case "$*" in
+                *'match 10.0.0.2') echo 'default via 10.0.0.1'; echo 'blackhole 10.0.0.0/29 proto bird' ;;
+                *) echo '1: lo: <UP> mtu 1450 qdisc' ;;
+            esac
+            """);
+
+        var network = (await ProbeAsync([PathKinds.Service])).Network;
+
+        network.RejectingRoutes.ShouldBe(["blackhole 10.0.0.0/29"]);
+        network.LacksSourcePorts.ShouldBeTrue();
     }
 
     private void Answer(string program, string test) =>

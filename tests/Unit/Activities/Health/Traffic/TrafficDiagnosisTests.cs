@@ -41,6 +41,8 @@ public sealed class TrafficDiagnosisTests
         Remedy("full-size worker-1 worker-2", Sound with { Mtu = 1300 }).ShouldBe("ip link set eth0 mtu 1500");
         Remedy("", Sound with { NotForwarding = ["flannel.1"] }).ShouldBe("sysctl -q -w net.ipv4.conf.flannel/1.forwarding=1");
         Remedy("", Sound with { Connections = 99 }).ShouldBe("sysctl -q -w net.netfilter.nf_conntrack_max=131072");
+        Remedy(Pair, Sound with { RejectingRoutes = ["blackhole 10.244.4.8/29"] }).ShouldBe("ip route del blackhole 10.244.4.8/29");
+        Remedy("service worker-1", Sound).ShouldBe($"stop kube-proxy on {Worker}");
         Remedy("", Sound with { LacksPodAddresses = true }).ShouldContain("/var/lib/cni/networks");
 
         static string Remedy(string failures, NodeNetwork facts) =>
@@ -56,14 +58,42 @@ public sealed class TrafficDiagnosisTests
     public void Only_a_path_without_an_excuse_is_unknown()
     {
         var path = ProbePods.PathOf(Worker);
-        TrafficDiagnosis.Of(Plan, new([path.Skipped("A policy forbids it.")])).ShouldBeEmpty();
-        TrafficDiagnosis.Of(Plan, new([path.Unknown("No answer."), path])).Single().State.ShouldBe(ConditionState.Unknown);
+        TrafficDiagnosis.Of(Plan, new([path.Skipped("A policy forbids it.")]), Restart).ShouldBeEmpty();
+        TrafficDiagnosis.Of(Plan, new([path.Unknown("No answer."), path]), Restart).Single().State.ShouldBe(ConditionState.Unknown);
     }
 
     [Fact]
     public void A_node_has_as_many_tests_among_100_workers_as_among_10() =>
         Targets(TestPlans.Plan("workers: {count: 100}")).TestsOf(Worker).Count()
             .ShouldBe(Targets(TestPlans.Plan("workers: {count: 10}")).TestsOf(Worker).Count());
+
+    [Fact]
+    public void A_node_without_source_ports_is_the_only_fault() =>
+        Faults("node worker-1, service worker-1, dns-server, ingress worker-1", Sound with { LacksSourcePorts = true })
+            .ShouldHaveSingleItem().Key.ShouldBe($"traffic/source-ports/{Worker}");
+
+    [Theory]
+    [InlineData("", "no answer", false)]
+    [InlineData("delay 1999", "no answer", false)]
+    [InlineData("delay 80, delay 2000", "no answer", true)]
+    [InlineData("delay 2000", "Connection timed out", true)]
+    [InlineData("delay 2000", "Connection refused", false)]
+    [InlineData("delay 2000, drops raw PREROUTING -j DROP", "no answer", false)]
+    [InlineData("silent, reached", "no answer", true)]
+    [InlineData("silent", "no answer", false)]
+    public void A_timeout_on_a_busy_node_is_unknown(string facts, string error, bool isUnknown)
+    {
+        var lines = facts.Split(", ").Select(line => line.Split(' ', 2)).ToLookup(words => words[0], words => words[^1]);
+        var node = NodeNetwork.Of(lines) with { IsSilent = lines.Contains("silent") };
+        var other = new TrafficPath("c", "b", PathKinds.Node, lines.Contains("reached") ? TrafficPath.Works : TrafficPath.Fails);
+        var reading = new TrafficReading([other]) { Nodes = new Dictionary<string, NodeNetwork> { ["a"] = Sound, ["b"] = node } };
+
+        reading.UnlessBusy(new("a", "b", PathKinds.Node, TrafficPath.Fails, error)).IsUnknown.ShouldBe(isUnknown);
+        reading.UnlessBusy(new("b", "a", PathKinds.Node, TrafficPath.Fails, error)).IsUnknown.ShouldBe(isUnknown);
+        reading.UnlessBusy(new("a", "kube-dns", PathKinds.Dns, TrafficPath.Fails, error), "b").IsUnknown.ShouldBe(isUnknown);
+    }
+
+    private static string Restart(string node, string pod) => $"stop {pod} on {node}";
 
     private static List<Condition> Faults(string failures, NodeNetwork ofWorker)
     {
@@ -74,7 +104,7 @@ public sealed class TrafficDiagnosisTests
             let fails = patterns.Exists(words => words[0] == test.Kind && words.Skip(1).All($"{test.From} {test.To}".Contains))
             select new TrafficPath(test.From, test.To, test.Kind, fails ? TrafficPath.Fails : TrafficPath.Works);
         var nodes = targets.Nodes.ToDictionary(node => node, node => node == Worker ? ofWorker : Sound);
-        return [.. TrafficDiagnosis.Of(Plan, new([.. paths]) { Nodes = nodes }).Where(one => one.State != ConditionState.True)];
+        return [.. TrafficDiagnosis.Of(Plan, new([.. paths]) { Nodes = nodes }, Restart).Where(one => one.State != ConditionState.True)];
     }
 
     private static TrafficTargets Targets(ClusterPlan plan)

@@ -53,7 +53,16 @@ public sealed partial class CalledProgramsTests
         var code = Sources("*.cs").SelectMany(source => source.Split('\n')).Where(line => !line.TrimStart().StartsWith("//"));
         var commands = code.SelectMany(line => Found(RemedyLine(), line));
 
-        ShouldBeListed(commands.SelectMany(line => ShellCalls.Of(line).Programs), including: ["pkill", "ip", "crictl", "xargs"]);
+        ShouldBeListed(commands.SelectMany(line => ShellCalls.Of(line).Programs), including: ["ip", "crictl", "xargs"]);
+    }
+
+    /// <summary>A user's pod may run a program of the same name.</summary>
+    [Fact]
+    public void Nothing_kills_processes_by_name()
+    {
+        var sources = Sources("*.cs").Concat(Sources("*.sh"));
+
+        sources.SelectMany(source => source.Split('\n')).ShouldNotContain(line => Regex.IsMatch(line, @"\b(pkill|killall)( -|"", )"));
     }
 
     [Fact]
