@@ -82,10 +82,20 @@ public sealed class HealthTests(RealCluster cluster) : RealTests(cluster)
     }
 
     [RealFact]
+    public async Task The_plan_of_a_rotation_loses_no_add_on_that_it_restarts_itself()
+    {
+        await Cluster.BuildOnceAsync();
+
+        var plan = await Cluster.PlanAsync("rotate", Name, "--leak", Worker.Machine.Name);
+
+        $"{plan.GetProperty("losses")}".ShouldNotContain("needs a restart");
+    }
+
+    [RealFact]
     public async Task Each_fault_is_the_only_finding_until_it_is_undone()
     {
         await Cluster.BuildOnceAsync();
-        foreach (var fault in UsageFaults.All)
+        foreach (var fault in UsageFaults.All.Concat(PodFaults.All))
         {
             Lab.Timeline.Note($"Fault {fault.Name}");
             string[] broken = fault.Place == Place.Worker ? [Worker.Machine.Name] : [];
@@ -96,6 +106,7 @@ public sealed class HealthTests(RealCluster cluster) : RealTests(cluster)
             reading.Health.ShouldBe("degraded");
             reading.Harms(broken).ShouldBeEmpty();
 
+            await Cluster.RunScriptAsync(fault.CleanUp ?? "");
             await RunAsync(fault, fault.Undo);
             await UntilAsync(one => one.IsHealthy);
         }

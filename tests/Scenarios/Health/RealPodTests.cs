@@ -101,6 +101,20 @@ public sealed class RealPodTests
         applied.ExitCode.ShouldNotBe(0);
     }
 
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task A_failed_apply_shows_its_cause_once_and_advises_another_apply()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        var flags = "kubernetes: {apiServer: {flags: {enable-admission-plugins: NoSuchPlugin} } }";
+
+        var failed = await stage.RunPlainAsync("apply", "demo", "--spec", stage.Write(File.ReadAllText(stage.Spec()) + flags), "--yes");
+
+        failed.Output.Split("did not become healthy with its new settings").Length.ShouldBe(2, failed.Output);
+        failed.Output.ShouldMatch("repeat `.*masterplan apply");
+    }
+
     private static async Task<string?> StartPodAsync(Stage stage, string name, string fields = "")
     {
         var objects = (await stage.ApiClusterAsync()).Objects;

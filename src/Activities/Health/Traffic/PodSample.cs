@@ -1,5 +1,6 @@
 using k8s.Models;
 using Masterplan.Activities.AddOns;
+using Masterplan.Activities.Workloads;
 
 namespace Masterplan.Activities.Health.Traffic;
 
@@ -16,15 +17,19 @@ internal sealed class PodSample(TrafficTargets targets, NetworkPolicies policies
 
     public static bool Includes(TrafficPath path) => path.Kind is PathKinds.RealPod or PathKinds.OwnPod or PathKinds.EachDns;
 
-    /// <summary>Another turn gives another sample. A pod that a policy may isolate is pinged only by its own node.</summary>
+    /// <summary>
+    /// Another turn gives another sample. A pod that a policy may isolate is pinged only by its own node.
+    /// So is an unready pod, because a kubelet that does not reach it may be the cause.
+    /// </summary>
     public List<TrafficTest> Choose(IEnumerable<V1Pod> pods, int turn)
     {
         var nodes = targets.Nodes.ToHashSet();
-        var running = pods
-            .Where(pod => ProbePods.Runs(pod) && PodList.HasOwnAddress(pod) && nodes.Contains(pod.Spec.NodeName))
+        var byReadiness = pods
+            .Where(pod => HasNetwork(pod) && nodes.Contains(pod.Spec.NodeName))
             .Where(pod => pod.Namespace() != TrafficProbeAddOn.Namespace)
             .OrderBy(pod => pod.Status.PodIP, StringComparer.Ordinal)
-            .ToList();
+            .ToLookup(Workload.IsReady);
+        var (ready, unready) = (byReadiness[true].ToList(), byReadiness[false].ToLookup(pod => pod.Spec.NodeName));
         var servers = targets.DnsServers.Where(PodList.HasOwnAddress).ToList();
 
         var tests = new List<TrafficTest>();
@@ -32,7 +37,8 @@ internal sealed class PodSample(TrafficTargets targets, NetworkPolicies policies
         {
             var queries = Spread(servers, ServersPerNode, turn + index).Select(server => TestOf(PathKinds.EachDns, node, server));
             tests.AddRange(queries.Where(IsAllowed));
-            var pings = Spread(running, PodsPerNode, turn + index).Select(pod => TestOf(PathKinds.RealPod, node, pod));
+            tests.AddRange(Spread([.. unready[node]], MostExamined, turn).Select(FromOwnNode));
+            var pings = Spread(ready, PodsPerNode, turn + index).Select(pod => TestOf(PathKinds.RealPod, node, pod));
             tests.AddRange(pings.Select(ping => IsAllowed(ping) ? ping : FromOwnNode(TargetOf(ping))));
         }
 
@@ -59,6 +65,8 @@ internal sealed class PodSample(TrafficTargets targets, NetworkPolicies policies
     /// <summary>The failures of the second round, each with the node at fault.</summary>
     public static IEnumerable<TrafficPath> Judge(IEnumerable<(TrafficTest Test, TrafficPath Path)> results) =>
         results.GroupBy(result => TargetOf(result.Test), result => result.Path).SelectMany(paths => Judge(paths.Key, [.. paths]));
+
+    public static bool HasNetwork(V1Pod pod) => pod.DeletionTimestamp() is null && PodList.HasOwnAddress(pod);
 
     public static V1Pod TargetOf(TrafficTest test) => test.Pods[^1]!;
 

@@ -107,7 +107,7 @@ internal sealed class TrafficProbe(ClusterScope scope, KubernetesApi api, Traffi
     {
         var path = $"/api/v1/namespaces/{pod.Namespace()}/pods?fieldSelector=metadata.name%3D{pod.Name()}";
         var found = await api.ExtractAsync(path, PodList.Of, scope.CancellationToken);
-        return found.Exists(live => live.Uid() == pod.Uid() && live.Status.PodIP == pod.Status.PodIP && ProbePods.Runs(live));
+        return found.Exists(live => live.Uid() == pod.Uid() && live.Status.PodIP == pod.Status.PodIP && PodSample.HasNetwork(live));
     }
 
     /// <summary>Only after a failure do other nodes run all their tests, to show whose fault it is.</summary>

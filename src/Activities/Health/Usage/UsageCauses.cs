@@ -43,7 +43,10 @@ internal static class UsageCauses
             Start => isNear && (OfNode.Contains(part) || part is TrafficParts.Cni or "flanneld" or "cilium"),
             Log => isNear && (OfNode.Contains(part) || part is StaticPods.KubeProxy or "keys"),
             Exec => stopsWrites || part == Log || (isNear && (OfNode.Contains(part) || part is "keys" or TrafficParts.SourcePorts)),
-            Kubectl => stopsWrites || part is Write or Creation or TrafficParts.Admission || BreaksBackend(fault, effect),
+            Kubectl => stopsWrites
+                || part is Write or Creation or TrafficParts.Admission
+                || fault is { Part: "condition", Node: null }
+                || BreaksBackend(fault, effect),
             Secret or Token => stopsWrites || (isNear && part is "keys" or "etcd"),
             _ => false,
         };

@@ -9,6 +9,9 @@ public sealed class SpecChangesTests
     [InlineData("backup: {bucket: old}", "", "backup.bucket: \"old\" -> \"\"")]
     [InlineData("workers: {labels: {a: b, c: d}}", "workers: {labels: {c: d}}", "workers.labels[a]: \"b\" -> (none)")]
     [InlineData("workerPools: [{name: a}, {name: b}]", "workerPools: [{name: b, taints: ['x:NoExecute']}, {name: a}]", "workerPools[b].taints: [] -> [\"x:NoExecute\"]")]
+    [InlineData("workers: {kubelet: {maxPods: 50, cpuCFSQuota: true}}", "workers: {kubelet: {maxPods: 7, cpuCFSQuota: true}}", "workers.kubelet.maxPods: 50 -> 7")]
+    [InlineData("", "masters: {kubelet: {logging: {verbosity: 4}}}", "masters.kubelet.logging.verbosity: (none) -> 4")]
+    [InlineData("workers: {kubelet: {evictionHard: {memory.available: 1Gi}}}", "", "workers.kubelet.evictionHard: {\"memory.available\":\"1Gi\"} -> (none)")]
     [InlineData("", "zone: ch-gva-2\nkubernetes: {version: v1.37.1}", "")]
     public void Only_changed_members_are_listed(string before, string after, string changes) =>
         string.Join('\n', SpecChanges.Between(ClusterSpecReader.Read(before, "demo"), ClusterSpecReader.Read(after, "demo"))).ShouldBe(changes);

@@ -17,7 +17,6 @@ public sealed class PodSampleTests
     {
         V1Pod[] others =
         [
-            Pod("shop", Home, "10.244.2.10", ready: "False"),
             Pod("shop", Home, "192.0.2.1", isOnHost: true),
             Pod("shop", "a-silent-node", "10.244.9.2"),
         ];
@@ -27,6 +26,11 @@ public sealed class PodSampleTests
         tests.Count.ShouldBe(Plan.AllNodes.Count());
         tests.ShouldAllBe(ofNode => ofNode.Order().SequenceEqual(new[] { "each-dns 10.244.1.53", "real-pod 10.244.2.9" }));
     }
+
+    [Fact]
+    public void An_unready_pod_is_pinged_by_its_own_node() =>
+        SampleOf(Plan).Choose([Pod("shop", Home, "10.244.2.10", ready: "False")], turn: 0)
+            .Where(test => test.Kind != PathKinds.EachDns).Select(test => (test.From, test.Kind)).ShouldBe([(Home, PathKinds.OwnPod)]);
 
     [Fact]
     public void In_a_large_cluster_the_sample_is_bounded_and_rotates_over_all_pods()

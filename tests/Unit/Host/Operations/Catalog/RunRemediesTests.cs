@@ -38,6 +38,17 @@ public sealed class RunRemediesTests
     }
 
     [Theory]
+    [InlineData("cluster-apply", "`masterplan apply`", "bootstrap")]
+    [InlineData("cluster-bootstrap", "`masterplan bootstrap demo --spec FILE`", "apply")]
+    public void A_wrong_spec_is_corrected_with_the_command_that_has_started_the_run(string root, string advised, string other)
+    {
+        var text = RunRemedies.Of(IncidentOf("Masterplan.ApplySettings", "ConfigurationException") with { RootWorkflow = root }, "demo");
+
+        text.ShouldContain(advised);
+        text.ShouldNotContain(other);
+    }
+
+    [Theory]
     [InlineData("UnhandledOutcomeException")]
     [InlineData("RunbookException")]
     public void The_text_offers_no_skip_that_would_be_refused(string fault)
