@@ -77,14 +77,15 @@ internal static class ReportedFaults
         },
 
         // flannel-io/flannel#520. The other nodes lose their routes to this one.
-        new("lease-deleted", Place.Cluster, "pod-network")
+        new("lease-deleted", Place.Worker, "pod-network")
         {
-            Break = $$"""
+            Break = "true",
+            Trigger = $$"""
                 address=$(kubectl get pods -n masterplan-probe --field-selector spec.nodeName=$CLUSTER-worker-1 \
                     -o 'jsonpath={.items[0].status.podIP}')
                 {{OnMaster}} {{InfraEtcdctl}} del /coreos.com/network/subnets/${address%.*}.0-24 | grep -x 1
                 """,
-            Undo = "masterplan ssh $CLUSTER $CLUSTER-worker-1 -- sudo systemctl restart flanneld",
+            Undo = "systemctl restart flanneld",
         },
 
         // kubernetes/kubernetes#44662. The kubelet does not reach containerd's server of streams.

@@ -53,9 +53,11 @@ internal static class FlanneldStandIn
         var lease = new Lease(subnet, address, mac) { Network = network.Text("Network")! };
         var granted = await etcd.RunAsync(null, "lease", "grant", $"{(long)LeaseLength.TotalSeconds}");
         var key = $"{prefix}/subnets/{subnet.Replace('/', '-')}";
-        var isFree = taken.Exists(other => other.Address == address) ? "" : $"create(\"{key}\") = \"0\"";
+
+        // An empty line ends the comparisons, and a second one would end the requests for their success.
+        var isFree = taken.Exists(other => other.Address == address) ? "" : $"create(\"{key}\") = \"0\"\n";
         var answer = await etcd.RunAsync(
-            $"{isFree}\n\nput {key} {Etcdctl.Quoted(lease.Value)} --lease={granted.Number("ID"):x}\n\n\n", "txn");
+            $"{isFree}\nput {key} {Etcdctl.Quoted(lease.Value)} --lease={granted.Number("ID"):x}\n\n\n", "txn");
         if (!answer.Flag("succeeded"))
             throw new HttpRequestException($"subnet {subnet} was taken by another node at the same moment");
         await Vxlan.AddressAsync(lease);
