@@ -106,8 +106,8 @@ internal sealed record DriftReading
         if (pods.Value is null)
             return new(null, pods.Reason);
 
-        return await observer.ReadApiAsync(
-            "The cluster's objects", (own, api) => ObjectReports.FindAllAsync(own, api, snapshot, pods.Value));
+        var nodes = snapshot.Nodes.Value!.Values.Where(node => node.IsReady() && !snapshot.IsAbsent(node.Name())).ToList();
+        return await observer.ReadApiAsync("The cluster's objects", (own, api) => ObjectReports.FindAllAsync(own, api, nodes, pods.Value));
     }
 
     private static async Task<Observed<CloudState>> ReadCloudAsync(

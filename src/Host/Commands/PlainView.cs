@@ -15,7 +15,6 @@ internal sealed class PlainView(StepTracker steps, bool isVerbose = false) : Pro
 
     /// <summary>The last message that was printed for each unfinished step.</summary>
     private readonly Dictionary<StepState, (string Message, DateTimeOffset At)> _reported = [];
-    private readonly HashSet<string> _causes = [];
     private readonly Lock _lock = new();
 
     public override void Begin(bool resumed, string? cloud) =>
@@ -32,7 +31,7 @@ internal sealed class PlainView(StepTracker steps, bool isVerbose = false) : Pro
     public override void End(RunSummary summary)
     {
         foreach (var incident in summary.Incidents)
-            Console.WriteLine(Line(incident));
+            Console.WriteLine($"incident at '{incident.DisplayName}': {incident.Message}");
         foreach (var warning in summary.Warnings)
             Console.WriteLine($"warning: {warning}");
         Console.WriteLine($"run {summary.Run} {summary.Status}{Effort(summary)}{CloudName.Suffix(summary.Cloud)}");
@@ -46,8 +45,6 @@ internal sealed class PlainView(StepTracker steps, bool isVerbose = false) : Pro
     {
         if (steps.Take(happened) is not { } step)
             return [];
-        if (step is { EndedAt: not null, IsError: true, BadOutcome: null })
-            _causes.Add(step.Message);
         if (step.EndedAt is not null)
             return step.IsSkipped && !isVerbose ? [] : [Line(step)];
         if (happened.EventName != "Attempt failed")
@@ -81,17 +78,18 @@ internal sealed class PlainView(StepTracker steps, bool isVerbose = false) : Pro
         }
     }
 
-    /// <summary>A long cause is not repeated if the line of the failed step has shown it.</summary>
-    public string Line(Incident incident)
-    {
-        var isShown = incident.Message.Length > LongCause && _causes.Contains(incident.Message);
-        return $"incident at '{incident.DisplayName}': {(isShown ? "see its cause above" : incident.Message)}";
-    }
-
     private static void Print(IReadOnlyList<string> lines)
     {
         foreach (var line in lines)
             Console.WriteLine(line);
+    }
+
+    /// <summary>The incident at the end of the output has the whole cause of a failure, so a long one is cut here.</summary>
+    private static string MessageOf(StepState step)
+    {
+        var firstEnd = step.Message.IndexOf(". ", StringComparison.Ordinal);
+        var isCut = step is { IsError: true, EndedAt: not null, Message.Length: > LongCause } && firstEnd > 0;
+        return isCut ? $"{step.Message[..firstEnd]}. …" : step.Message;
     }
 
     private string Line(StepState step)
@@ -103,7 +101,7 @@ internal sealed class PlainView(StepTracker steps, bool isVerbose = false) : Pro
 
         var attempts = step.IsError && step.Attempts > 1 ? $", attempt {step.Attempts}" : "";
         var next = step.NextIn.Length > 0 ? $", next in {step.NextIn}" : "";
-        var message = step.Message.Length > 0 ? $": {step.Message}" : "";
+        var message = step.Message.Length > 0 ? $": {MessageOf(step)}" : "";
         var status = step is { IsError: true, EndedAt: null } ? "retrying" : step.Status;
         return $"{step.Node}  {step.Step}  {status} ({step.Elapsed(steps.Now)}{attempts}{next}){message}";
     }

@@ -17,7 +17,8 @@ internal static class RunRemedies
 
     public static string Of(Incident incident, string? cluster)
     {
-        var text = IncidentRemedy.Of(incident, cluster);
+        var isOfApply = ClusterWorkflows.Does(incident.RootWorkflow ?? "", Duties.ApplySpec);
+        var text = IncidentRemedy.Of(incident, cluster, isOfApply);
         var blocked =
             from remedy in IncidentRemedy.DataOf(incident, cluster, incident.RootInstanceId)
             where IsBlocked(remedy, incident.RootWorkflow)

@@ -111,7 +111,7 @@ public sealed class RealPodTests
 
         var failed = await stage.RunPlainAsync("apply", "demo", "--spec", stage.Write(File.ReadAllText(stage.Spec()) + flags), "--yes");
 
-        failed.Output.Split("did not become healthy with its new settings").Length.ShouldBe(2, failed.Output);
+        failed.Output.Split("The cause:").Length.ShouldBe(2, failed.Output);
         failed.Output.ShouldMatch("repeat `.*masterplan apply");
     }
 

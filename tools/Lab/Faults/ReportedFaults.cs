@@ -6,7 +6,6 @@ namespace Masterplan.Lab.Faults;
 /// <summary>More imitations of public reports, each after the issue that its comment names.</summary>
 internal static class ReportedFaults
 {
-    private const string EtcdManifest = "/etc/kubernetes/manifests/kubernetes-etcd.yaml";
     private const string OnMaster = "masterplan ssh $CLUSTER $CLUSTER-master-3 -- sudo";
     private const string Pki = NodePaths.InfraEtcdPki;
     private const string InfraEtcdctl = $"/opt/bin/etcdctl --endpoints https://127.0.0.1:2379 --cacert {Pki}/ca.crt "
@@ -17,20 +16,16 @@ internal static class ReportedFaults
 
     public static IReadOnlyList<Fault> All { get; } =
     [
-        // kubernetes/kops#4005. The alarm outlasts the small quota.
+        // kubernetes/kops#4005. The alarm is raised directly, because filling the database would take long.
         new("etcd-no-space", Place.Cluster, "etcd")
         {
-            Break = $"""
-                {OnMaster} cp -p {EtcdManifest} {Saved}
-                {OnMaster} sed -i s/bytes={EtcdCluster.Quota}/bytes=1000/ {EtcdManifest}
-                for attempt in $(seq 120); do
-                    kubectl annotate --overwrite namespace default lab-fault=$attempt 2>&1 | grep 'space exceeded' && break
-                    sleep 1
-                done
-                {OnMaster} cp -p {Saved} {EtcdManifest}
+            Break = $$"""
+                pki={{NodePaths.EtcdPki}}
+                {{OnMaster}} curl --fail --cacert $pki/ca.crt --cert $pki/healthcheck-client.crt --key $pki/healthcheck-client.key \
+                    --data "'"'{"action": "ACTIVATE", "alarm": "NOSPACE", "memberID": 1}'"'" https://127.0.0.1:12379/v3/maintenance/alarm
                 """,
             Evidence = "full",
-            Undo = "masterplan compact $CLUSTER; kubectl annotate namespace default lab-fault-",
+            Undo = "masterplan compact $CLUSTER",
         },
 
         // traefik/traefik#9049

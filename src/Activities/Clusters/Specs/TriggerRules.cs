@@ -14,7 +14,7 @@ internal static partial class TriggerRules
     public static IReadOnlyList<string> Findings { get; } =
     [
         "add-on", "api", "api-endpoints", "api-service", "authorities", "check", "clock", "cloud", "cni", "csi-node",
-        "disk", "etcd", "files", "ingress-conflict", "keys", "machine", "node", "objects", "pod", "pressure",
+        "disk", "etcd", "files", "ingress-conflict", "keys", "kubernetes", "machine", "node", "objects", "pod", "pressure",
         "quorum", "reboot", "ssh", "surplus", "sysctl", "traffic", "unbuilt", "unit", "unreplaced", "usage",
         "version", "vitals", "volume-claim", "webhook",
     ];

@@ -76,8 +76,9 @@ internal static class ObjectReports
     private static readonly string[] OfKubernetes =
         ["servicecidr kubernetes", "service default/kubernetes", "namespace kube-node-lease"];
 
+    /// <summary>Takes only the nodes that work, because the pods of a failed node keep their last status.</summary>
     public static async Task<IReadOnlyList<ObjectReport>> FindAllAsync(
-        ClusterScope scope, KubernetesApi api, ClusterSnapshot snapshot, IReadOnlyList<V1Pod> pods)
+        ClusterScope scope, KubernetesApi api, IReadOnlyList<V1Node> nodes, IReadOnlyList<V1Pod> pods)
     {
         var now = scope.Clock.GetUnshiftedNow();
         var (reports, services) = (new List<ObjectReport>(), new List<JsonObject>());
@@ -91,9 +92,8 @@ internal static class ObjectReports
             }
         }
 
-        // The pods of a failed node keep their last status, and that node has its own finding.
-        var nodes = snapshot.Nodes.Value!.Values.Where(node => node.IsReady()).ToList();
-        var running = pods.Where(pod => snapshot.IsReady(pod.Spec.NodeName ?? "") && !snapshot.IsAbsent(pod.Spec.NodeName!)).ToList();
+        var names = nodes.Select(node => node.Name()).ToHashSet();
+        var running = pods.Where(pod => names.Contains(pod.Spec.NodeName)).ToList();
         return
         [
             .. reports,

@@ -1,4 +1,5 @@
 using k8s.Models;
+using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Specs;

@@ -60,7 +60,7 @@ internal sealed partial class TriedRemedies(ReservationBook reservations, AuditL
         if (next.Length > 0)
             sentences.Add($"If the fault stays, try {next}.");
         if (sentences.Count == 1)
-            sentences.Add("Look for a cause that Masterplan does not manage, such as a recent change of a node or a workload.");
+            sentences.Add("The cause may be a recent change of a node or a workload that Masterplan does not manage.");
 
         return finding.Advise(string.Join(' ', sentences), left);
     }

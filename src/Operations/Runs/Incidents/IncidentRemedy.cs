@@ -24,11 +24,11 @@ internal static class IncidentRemedy
         $"`masterplan {OldRecordsException.CommandFor(Name)}` updates the records, and continues this run.",
         Remedy.Run(Remedy.Always, OldRecordsException.CommandFor(Name)));
 
-    public static string Of(Incident incident, string? cluster)
+    public static string Of(Incident incident, string? cluster, bool isOfApply = false)
     {
         var advice = incident.SkipRefusal is null ? Find(incident) : Find(incident).WithoutSkip();
         var text = advice.Text;
-        if (incident.RootWorkflow == WorkflowIds.Apply)
+        if (isOfApply)
             text = text.Replace(BootstrapAgain, ApplyAgain, StringComparison.Ordinal);
 
         return text.Replace(Name, cluster is { Length: > 0 } ? cluster : Name, StringComparison.Ordinal);

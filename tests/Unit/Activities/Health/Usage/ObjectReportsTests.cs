@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using k8s.Models;
 using Masterplan.Activities.Health;
+using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Health.Usage;
 using Masterplan.Activities.Kubernetes;
 

@@ -2,7 +2,7 @@ using k8s.Models;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
 
-namespace Masterplan.Activities.Health;
+namespace Masterplan.Activities.Health.Traffic;
 
 /// <summary>Lists all pods that have not ended. It keeps only a few fields, so thousands of pods need little time and memory.</summary>
 internal static class PodList
