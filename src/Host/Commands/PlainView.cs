@@ -8,6 +8,8 @@ namespace Masterplan.Host.Commands;
 /// <summary>For logs. It prints a line when a step ends, an attempt fails, or a wait has become long.</summary>
 internal sealed class PlainView(StepTracker steps, bool isVerbose = false) : ProgressView
 {
+    private const int LongCause = 200;
+
     private static readonly TimeSpan LongWait = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
 
@@ -82,6 +84,14 @@ internal sealed class PlainView(StepTracker steps, bool isVerbose = false) : Pro
             Console.WriteLine(line);
     }
 
+    /// <summary>The incident at the end of the output has the whole cause of a failure, so a long one is cut here.</summary>
+    private static string MessageOf(StepState step)
+    {
+        var firstEnd = step.Message.IndexOf(". ", StringComparison.Ordinal);
+        var isCut = step is { IsError: true, EndedAt: not null, Message.Length: > LongCause } && firstEnd > 0;
+        return isCut ? $"{step.Message[..firstEnd]}. …" : step.Message;
+    }
+
     private string Line(StepState step)
     {
         if (step.IsSkipped)
@@ -91,7 +101,7 @@ internal sealed class PlainView(StepTracker steps, bool isVerbose = false) : Pro
 
         var attempts = step.IsError && step.Attempts > 1 ? $", attempt {step.Attempts}" : "";
         var next = step.NextIn.Length > 0 ? $", next in {step.NextIn}" : "";
-        var message = step.Message.Length > 0 ? $": {step.Message}" : "";
+        var message = step.Message.Length > 0 ? $": {MessageOf(step)}" : "";
         var status = step is { IsError: true, EndedAt: null } ? "retrying" : step.Status;
         return $"{step.Node}  {step.Step}  {status} ({step.Elapsed(steps.Now)}{attempts}{next}){message}";
     }

@@ -24,10 +24,14 @@ internal static class IncidentRemedy
         $"`masterplan {OldRecordsException.CommandFor(Name)}` updates the records, and continues this run.",
         Remedy.Run(Remedy.Always, OldRecordsException.CommandFor(Name)));
 
-    public static string Of(Incident incident, string? cluster)
+    public static string Of(Incident incident, string? cluster, bool isOfApply = false)
     {
         var advice = incident.SkipRefusal is null ? Find(incident) : Find(incident).WithoutSkip();
-        return advice.Text.Replace(Name, cluster is { Length: > 0 } ? cluster : Name, StringComparison.Ordinal);
+        var text = advice.Text;
+        if (isOfApply)
+            text = text.Replace(BootstrapAgain, ApplyAgain, StringComparison.Ordinal);
+
+        return text.Replace(Name, cluster is { Length: > 0 } ? cluster : Name, StringComparison.Ordinal);
     }
 
     public static bool MaySkip(params IEnumerable<Incident> incidents) => incidents.All(incident => incident.SkipRefusal is null);
