@@ -245,7 +245,7 @@ retry() {
 # Each line has the rule's counters, its table and the rule. Those of the cluster's own programs are left out.
 dropping_rules() {
     iptables-save -c | awk '/^\*/ { table = substr($0, 2) }
-        /-j (DROP|REJECT|NOTRACK|CT --notrack)/ && !/KUBE-|CILIUM|169\.254\.169\.254/ { $2 = table; print }'
+        /-j (DROP|REJECT|NOTRACK|CT --notrack)/ && !/KUBE-|CILIUM|masterplan-wg-|169\.254\.169\.254/ { $2 = table; print }'
 }
 
 # Takes the failed tests.
