@@ -1,5 +1,6 @@
 using Masterplan.Rehearsal.Nodes.Traffic;
 using Masterplan.Rehearsal.Virtual;
+using Masterplan.Simulator.Actors;
 
 namespace Masterplan.Simulator.Checks;
 
@@ -8,6 +9,7 @@ internal sealed class Encryption(Scene scene)
 {
     private readonly HashSet<Guid> _wereAway = [];
     private bool _isOn;
+    private bool _isDeclined;
 
     public static IEnumerable<string> Differences(Scene scene)
     {
@@ -25,6 +27,13 @@ internal sealed class Encryption(Scene scene)
         }
     }
 
+    /// <summary>The scene learns of a new spec only after its run.</summary>
+    public void Notice(TypedCommand typed)
+    {
+        if (typed.Spec is not null)
+            _isDeclined = !typed.Spec.Network.UsesWireGuard();
+    }
+
     public void Check(List<NodeChange> changes, IReadOnlyList<NodeState> nodes)
     {
         if (!_isOn && !nodes.Any(node => Of(node).IsConfigured))
@@ -32,7 +41,7 @@ internal sealed class Encryption(Scene scene)
 
         var routing = nodes.Where(node => node.IsUp && node.Machine.Units.IsActive("flanneld.service")).ToList();
         _isOn |= routing.Count > 0 && routing.TrueForAll(node => Of(node).DropsPlainText) && !scene.Runs.IsAnyWorking;
-        _isOn &= scene.Plan.Spec.Network.UsesWireGuard();
+        _isOn &= !_isDeclined && scene.Plan.Spec.Network.UsesWireGuard();
         if (_isOn && routing.Find(node => Of(node).SendsPlainText) is { } leaking)
             scene.Break(Promise.Encryption, $"'{leaking.Name}' sends pod traffic in plain text.");
 

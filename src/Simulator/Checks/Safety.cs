@@ -40,7 +40,9 @@ internal sealed class Safety
         _traffic = new(scene);
         _bucket = new(scene);
         Changed += new MasterRepairs(scene).Check;
-        Changed += new Encryption(scene).Check;
+        var encryption = new Encryption(scene);
+        Changed += encryption.Check;
+        scene.Terminal.Accepted += encryption.Notice;
         Goals.Watch(scene);
         scene.Terminal.Accepted += typed =>
         {

@@ -9,7 +9,7 @@ public sealed class EncryptionEventsTests
 
     [Theory]
     [InlineData(1, "", "encryption; encryption", "to wireguard | bootstrap has succeeded | to none | bootstrap has succeeded")]
-    [InlineData(3, On, "backup; worker-dies; master-dies; rotate", "repair has succeeded | replace has succeeded | rotation has succeeded")]
+    [InlineData(3, On, "backup; worker-dies; master-dies; rotation", "repair has succeeded | replace has succeeded | rotation has succeeded")]
     [InlineData(3, On, "backup; masters-lost; maintenance; spec-machines", "recovery has succeeded | maintenance has succeeded")]
     [InlineData(1, On, "tunnel-lost; apply#1; encryption", "loses its WireGuard device | bootstrap has succeeded | to none")]
     [InlineData(1, On, "backup; master-moves; restore", "recovery has succeeded | restore has succeeded")]
@@ -25,6 +25,7 @@ public sealed class EncryptionEventsTests
         var outcome = await Simulating.PlayAsync(exercise, sweep.Hazard, Simulating.Setup());
 
         outcome.Violation.ShouldBeNull(outcome.Told());
-        sweep.Played.Select(pair => pair.Moment.Change).Distinct().Count().ShouldBe(6, outcome.Told());
+        sweep.Played.Select(pair => pair.Moment.Change)
+            .ShouldBe(["update accepts the tunnel", "update sends through the tunnel", "update drops plain text"], ignoreOrder: true);
     }
 }
