@@ -19,10 +19,12 @@ public sealed class WireGuardTests(RealCluster cluster) : RealTests(cluster)
         await Cluster.BuildOnceAsync();
         using var wire = new Wiretap();
         await ShouldShowMarkerAsync(wire);
+        await TransferAsync("plain text");
 
         await SwitchWithKillsAsync("wireguard", "accepts the tunnel", "sends through the tunnel", "drops plain text");
         await Cluster.ShouldHaveServedAsync();
         wire.Reset();
+        await TransferAsync("wireguard-go");
         await ShouldHideMarkerAsync(wire);
 
         await Lab.Cloud.Node(Worker).RunAsync("touch", "/run/reboot-required");
@@ -74,7 +76,16 @@ public sealed class WireGuardTests(RealCluster cluster) : RealTests(cluster)
         }
 
         await Lab.RunAsync(bootstrap);
-        (await Lab.PrintAsync("status", Name)).ShouldContain("is healthy");
+
+        // On a busy machine, a reading may leave a path untested.
+        await Wait.UntilAsync(IsHealthyAsync, () => "The cluster is not healthy. The timeline has its status.");
+    }
+
+    private async Task<bool> IsHealthyAsync()
+    {
+        var status = await Lab.PrintAsync("status", Name);
+        Lab.Timeline.Note(status);
+        return status.Contains("is healthy");
     }
 
     /// <summary>Requests through this worker fail until the remedy has run.</summary>
@@ -116,6 +127,22 @@ public sealed class WireGuardTests(RealCluster cluster) : RealTests(cluster)
         var pattern = Convert.ToHexString(Encoding.ASCII.GetBytes(Wiretap.Marker));
         var ping = await Lab.Cloud.Node(Worker).TryAsync("sh", "-c", $"{InPod} ping -c 3 -i 0.2 -w 5 -M do -s 1422 -p {pattern} {address}");
         return ping.Code == 0;
+    }
+
+    /// <summary>Sends a large file over TCP between the pods of two workers, and reports the rate.</summary>
+    private async Task TransferAsync(string way)
+    {
+        const int Megabytes = 200;
+        var address = await Cluster.KubectlAsync(
+            "get", "pods", "-n", "witness", $"--field-selector=spec.nodeName={Worker}", "-o", "jsonpath={.items[0].status.podIP}");
+        var receiving = Lab.Cloud.Node(Worker).RunAsync("sh", "-c", $"timeout 120 {InPod} socat -u TCP-LISTEN:7000,reuseaddr - | wc -c");
+        var began = Now;
+
+        await Lab.Cloud.Node($"{Name}-worker-2").RunAsync(
+            "sh", "-c", $"head -c {Megabytes}MB /dev/zero | {InPod} socat -u - TCP:{address}:7000,retry=100,interval=0.1");
+
+        (await receiving).Trim().ShouldBe($"{Megabytes}000000");
+        TestContext.Current.TestOutputHelper?.WriteLine($"With {way}: {8 * Megabytes / (Now - began).TotalSeconds:0} Mbit/s.");
     }
 
     private Task<string[]> KeysAsync() => Task.WhenAll(Lab.Cloud.Nodes.Select(async node =>

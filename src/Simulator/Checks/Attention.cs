@@ -14,6 +14,7 @@ internal sealed class Attention(Scene scene)
 
     private static readonly TimeSpan UntilShown = TimeSpan.FromMinutes(30);
     private Dictionary<Illness, DateTimeOffset> _illSince = [];
+    private readonly HashSet<string> _cordoned = [];
     private readonly Dictionary<string, DateTimeOffset> _cordonedAt = [];
     private DateTimeOffset _apiAwayAt;
 
@@ -43,8 +44,8 @@ internal sealed class Attention(Scene scene)
             var isPlanned = scene.Plan.AllNodes.Any(node => node.Name == name);
             var isOverdue = scene.Now - since > limit && scene.Now - scene.LastOutage > limit;
             var machine = nodes.FirstOrDefault(node => node.Name == name);
-            if (machine is { IsCordoned: true, HasOurCordon: false })
-                _cordonedAt[name] = scene.Now;
+            if (machine is not null)
+                NoteCordon(machine);
 
             // Without an API, only the machines of masters are known to have failed.
             var isLostMaster = machine is { IsUp: false } && scene.IsMaster(machine);
@@ -52,6 +53,16 @@ internal sealed class Attention(Scene scene)
             if (isPlanned && isOverdue && !WasReported(name, since) && NeedsCare(machine, limit))
                 BreakCare(name, since);
         }
+    }
+
+    /// <summary>The world may sleep until the uncordon, so the first look without the cordon counts too.</summary>
+    private void NoteCordon(NodeState node)
+    {
+        var isCordoned = node is { IsCordoned: true, HasOurCordon: false };
+        if (_cordoned.Remove(node.Name) || isCordoned)
+            _cordonedAt[node.Name] = scene.Now;
+        if (isCordoned)
+            _cordoned.Add(node.Name);
     }
 
     private bool NeedsCare(NodeState? node, TimeSpan limit)

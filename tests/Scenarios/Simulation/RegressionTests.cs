@@ -185,13 +185,13 @@ public sealed class RegressionTests
     [Fact]
     [Trait("Length", "long")]
     public Task An_operation_is_not_blamed_for_the_drain_of_a_users_workflow() =>
-        WithTwoWorkers("rotate-key own-reboot@1")
+        Script.WithTwoWorkers("rotate-key own-reboot@1")
             .ShouldReachAsync("own-reboot has succeeded | rotation has succeeded");
 
     [Fact]
     [Trait("Length", "long")]
     public Task A_plan_expects_a_worker_that_is_cut_off_back_after_its_reboot() =>
-        WithTwoWorkers("routes-lost#1 maintenance")
+        Script.WithTwoWorkers("routes-lost#1 maintenance")
             .ShouldReachAsync("'demo-worker-1' loses | maintenance has succeeded");
 
     [Fact]
@@ -304,12 +304,6 @@ public sealed class RegressionTests
     public Task A_restore_stops_restarting_workers_when_its_masters_die() => Script
         .Of(masters: 1, "backup; restore masters-lost@32", moreSpec: "")
         .ShouldReachAsync("1 of 1 masters dies | is suspended | cluster-restore has succeeded");
-
-    private static History WithTwoWorkers(string episodes)
-    {
-        var script = Script.Of(masters: 1, episodes, moreSpec: "");
-        return script with { Spec = script.Spec with { Workers = script.Spec.Workers with { Count = 2 } } };
-    }
 
     /// <summary>With this seed, the first visit is more than four hours after the fault.</summary>
     private static History WithLateOperator(int masters, string episodes) =>

@@ -38,6 +38,12 @@ internal static class Script
         };
     }
 
+    public static History WithTwoWorkers(string episodes)
+    {
+        var script = Of(masters: 1, episodes, moreSpec: "");
+        return script with { Spec = script.Spec with { Workers = script.Spec.Workers with { Count = 2 } } };
+    }
+
     /// <summary>
     /// Fails if a promise breaks, an event declines, or one with a step meets no run.
     /// The story must have the parts of the situation in their order. Bars separate them.

@@ -74,7 +74,7 @@ public sealed class ConfigureWireGuard : ClusterActivity, IPreviewed
 
     private static TunnelRecord Closed(TunnelRecord record) => record.State.IsOff ? new(TunnelState.Off) : record with { Previous = null };
 
-    private static Task BeginRoundAsync(ClusterScope scope, TunnelState before, TunnelState after) =>
+    private static Task<TunnelRecord> BeginRoundAsync(ClusterScope scope, TunnelState before, TunnelState after) =>
         TunnelRecord.ChangeAsync(scope, record => record with { State = after, Previous = before });
 
     /// <summary>A node that missed two rounds would be cut off, or send plain text. So a round needs every node.</summary>

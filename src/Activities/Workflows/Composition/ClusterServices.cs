@@ -40,8 +40,7 @@ public static class ClusterServices
             new ClusterRegistry(Databases(provider), Clock(provider)) { Writer = Writer(provider) })
         .AddSingleton<ResourceLedger>()
         .AddSingleton<DisruptionLock>()
-        .AddSingleton(provider =>
-            new ChangeLog(Databases(provider), Clock(provider)) { Writer = Writer(provider) })
+        .AddSingleton(provider => new ChangeLog(Databases(provider), Clock(provider)) { Writer = Writer(provider) })
         .AddSingleton<ArtifactPins>()
         .AddSingleton<MeshLocks>()
         .AddSingleton(_ => new PinnedDownloads(new SocketsHttpHandler()))
