@@ -12,7 +12,7 @@ public sealed class TrafficEventsTests
     [Trait("Needs", "time")]
     public Task Each_fault_gets_its_cause_and_a_remedy_that_helps() => PlayAsync(
         "routes-lost; vxlan-dropped; small-mtu; service-rules-lost; dns-typo; dns-stopped",
-        "restart flanneld", "iptables -t raw -D", "mtu 1500", "-x kube-proxy", "masterplan bootstrap");
+        "restart flanneld", "iptables -t raw -D", "mtu 1500", "crictl stopp", "masterplan bootstrap");
 
     [Fact]
     [Trait("Length", "long")]
