@@ -40,10 +40,7 @@ internal sealed class Encryption(Scene scene)
             return;
 
         var routing = nodes.Where(node => node.IsUp && node.Machine.Units.IsActive("flanneld.service")).ToList();
-        _isOn |= routing.Count > 0 && routing.TrueForAll(node => Of(node).DropsPlainText) && !scene.Runs.IsAnyWorking;
-        _isOn &= !_isDeclined && scene.Plan.Spec.Network.UsesWireGuard();
-        if (_isOn && routing.Find(node => Of(node).SendsPlainText) is { } leaking)
-            scene.Break(Promise.Encryption, $"'{leaking.Name}' sends pod traffic in plain text.");
+        CheckPlainText(routing);
 
         _wereAway.UnionWith(nodes.Where(IsAway).Select(node => node.Id));
         var sound = routing.FindAll(node => !node.Machine.Network.Has(NetworkFault.LostTunnel));
@@ -62,6 +59,18 @@ internal sealed class Encryption(Scene scene)
     }
 
     private static WireGuard Of(NodeState node) => node.Machine.Network.WireGuard;
+
+    private void CheckPlainText(List<NodeState> routing)
+    {
+        _isOn |= routing.Count > 0 && routing.TrueForAll(node => Of(node).DropsPlainText);
+        if (!_isOn || routing.Find(node => Of(node).SendsPlainText) is not { } leaking)
+            return;
+
+        if (_isDeclined || !scene.Plan.Spec.Network.UsesWireGuard())
+            _isOn = false;
+        else
+            scene.Break(Promise.Encryption, $"'{leaking.Name}' sends pod traffic in plain text.");
+    }
 
     private bool IsAway(NodeState node) => !node.IsUp || node.Machine.IsDiskFull || scene.Network.UnreachablePaths.Count > 0;
 

@@ -1,5 +1,8 @@
+using System.Text.RegularExpressions;
+using Masterplan.Activities.Nodes.WireGuard;
 using Masterplan.Simulator.Aiming;
 using Masterplan.Simulator.Checks;
+using Masterplan.Simulator.Events;
 
 namespace Masterplan.Scenarios.Simulation;
 
@@ -28,6 +31,24 @@ public sealed partial class PlantedFaultTests
             foreach (var name in names.Where(name => name.StartsWith("web-", StringComparison.Ordinal)))
                 trial.Scene.Workloads.Delete("pods", name);
         }));
+
+    [Theory]
+    [Trait("Length", "long")]
+    [Trait(Breaks, "encryption")]
+    [InlineData("^(send|require)", "sends pod traffic in plain text")]
+    [InlineData("^peer", "WireGuard cuts off the pods")]
+    public Task Wrong_settings_of_WireGuard_are_found(string lostLines, string how)
+    {
+        var exercise = DuringRenewal(trial =>
+        {
+            var machine = trial.Scene.World.Nodes()[^1].Machine;
+            var lines = machine.Disk.ReadText(TunnelFiles.SettingsPath)!.Split('\n');
+            machine.Disk.WriteText(TunnelFiles.SettingsPath, string.Join('\n', lines.Where(line => !Regex.IsMatch(line, lostLines))));
+            _ = machine.Commands.RunAsync([TunnelFiles.Program, "apply"], null, CancellationToken.None);
+        });
+
+        return ShouldBreakAsync(how, exercise with { Adjust = spec => SpecEvents.WithEncryption(spec, isOn: true) });
+    }
 
     private static Exercise DuringRenewal(Action<Trial> fault) => Planted(async trial =>
     {
