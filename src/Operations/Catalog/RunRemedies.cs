@@ -17,10 +17,9 @@ internal static class RunRemedies
 
     public static string Of(Incident incident, string? cluster)
     {
-        var isOfApply = ClusterWorkflows.Does(incident.RootWorkflow ?? "", Duties.ApplySpec);
-        var text = IncidentRemedy.Of(incident, cluster, isOfApply);
+        var text = IncidentRemedy.Of(incident, cluster, IsOfApply(incident));
         var blocked =
-            from remedy in IncidentRemedy.DataOf(incident, cluster, incident.RootInstanceId)
+            from remedy in IncidentRemedy.DataOf(incident, cluster, incident.RootInstanceId, IsOfApply(incident))
             where IsBlocked(remedy, incident.RootWorkflow)
             where text.Contains($"`masterplan {remedy.Commands[0][0]} ", StringComparison.Ordinal)
             select $"`{remedy.Commands[0][0]}`";
@@ -29,11 +28,13 @@ internal static class RunRemedies
     }
 
     public static IReadOnlyList<Remedy> DataOf(Incident incident, string? cluster, string run) =>
-        [.. IncidentRemedy.DataOf(incident, cluster, run).Select(remedy => AfterCancel(remedy, incident.RootWorkflow, run))];
+        [.. IncidentRemedy.DataOf(incident, cluster, run, IsOfApply(incident)).Select(remedy => AfterCancel(remedy, incident.RootWorkflow, run))];
 
     /// <summary>A cancelled run cannot be retried, so the commands after the first one are left out.</summary>
     public static Remedy AfterCancel(Remedy remedy, string? suspended, string run) =>
         IsBlocked(remedy, suspended) ? remedy with { Commands = [["runs", "cancel", run], remedy.Commands[0]] } : remedy;
+
+    private static bool IsOfApply(Incident incident) => ClusterWorkflows.Does(incident.RootWorkflow ?? "", Duties.ApplySpec);
 
     private static bool IsBlocked(Remedy remedy, string? suspended)
     {

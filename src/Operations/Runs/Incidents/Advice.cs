@@ -22,7 +22,7 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
     public const string Cancel = $"runs cancel {Run}";
     public const string Retry = $"runs retry {Run}";
 
-    private const string RetryOrSkip = "A retry runs the step again, and a skip continues without it.";
+    private const string SkipContinues = "A skip continues without the step.";
 
     private static readonly Remedy MakeRoom = Remedy.Work(Remedy.DiskFull, "Make room on the node's disk.");
     private static readonly Remedy RelaxBudget = Remedy.Work(
@@ -30,8 +30,9 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
     private static readonly Remedy RepairWebhook = Remedy.Work(
         Remedy.WebhookDown, "Repair or delete the webhook.");
     public static readonly Remedy Compact = Remedy.Run(Remedy.EtcdFull, $"compact {Name}", Retry);
-    private static readonly Remedy CorrectSpec = Remedy.Run(
+    private static readonly Remedy BootstrapSpec = Remedy.Run(
         Remedy.SpecIsWrong, Cancel, $"bootstrap {Name} --spec FILE");
+    public static readonly Remedy ApplySpec = Remedy.Run(Remedy.SpecIsWrong, Cancel, $"apply {Name} --spec FILE");
     private static readonly Remedy RollBack = Remedy.Run(Remedy.VersionIsUnwanted, $"rollback {Name}");
     private static readonly Remedy[] BringBack =
         [Remedy.StartMachine, Remedy.RestartMachine, Remedy.RepairUnit];
@@ -113,12 +114,12 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
         + $"`masterplan artifacts list {Name}` shows what they must serve.";
 
     /// <summary>The end of a sentence about a wrong spec.</summary>
-    public const string BootstrapAgain = $"cancel this run and run `masterplan bootstrap {Name} --spec FILE` with the corrected file.";
+    private const string BootstrapAgain = $"cancel this run and run `masterplan bootstrap {Name} --spec FILE` with the corrected file.";
 
-    public const string ApplyAgain = "repeat `masterplan apply` with the corrected file, which replaces this run.";
+    private const string ApplyAgain = "repeat `masterplan apply` with the corrected file, which replaces this run.";
 
     private static readonly Advice Spec = new(
-        $"Correct the listed values. If they are in the spec, {BootstrapAgain}", CorrectSpec);
+        $"Correct the listed values. If they are in the spec, {BootstrapAgain}", BootstrapSpec);
 
     private static readonly Advice Applications = new(
         "Repair what the message names; "
@@ -126,7 +127,7 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
         + $"If the manifest or chart is wrong, {BootstrapAgain} "
         + "If it needs a port or volume of an object that has left the spec, "
         + "first apply a spec that has neither.",
-        CorrectSpec);
+        BootstrapSpec);
 
     public static readonly Advice RepeatRotation = new(
         $"Cancel this run. `masterplan status {Name}` then names the command that continues the rotation.",
@@ -173,31 +174,42 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
         [nameof(Activities.Gates.GateException)] = new(
             "Repair what the message names, or take the change back: "
             + $"an upgrade with `masterplan rollback {Name}`, "
-            + "and a spec by cancelling this run and applying the old one. "
-            + "To accept the problem, skip this step.",
-            Remedy.RepairUnit, RepairWebhook, RollBack),
-        [nameof(Activities.Hooks.HookException)] =
+            + "and a spec by cancelling this run and applying the old one.",
+            Remedy.RepairUnit, RepairWebhook, RollBack)
+        {
+            Skip = "To accept the problem, skip this step.",
+        },
+        [nameof(Activities.Hooks.HookException)] = new(
             "Remove the cause that the message names, or publish a corrected workflow for the hook. "
-            + "A retry runs the hook again, and a skip continues without it.",
+            + "A retry runs the hook again.")
+        {
+            Skip = "A skip continues without it.",
+        },
         [nameof(Activities.Drains.WorkloadException)] = new(
-            "Remove the cause that the message names; `kubectl describe pod` shows more. "
-            + "To accept that this run interrupts the named workloads, use `runs skip` instead of a retry. "
-            + "The run then still drains and changes each node.",
+            "Remove the cause that the message names; `kubectl describe pod` shows more.",
             Remedy.Work(Remedy.PullRefused, "Correct the image, or the login of its registry."),
             Remedy.StartMachine,
             Remedy.RestartMachine,
             RepairWebhook,
-            RollBack),
-        [nameof(Activities.Runbooks.RunbookException)] =
-            "Remove the cause that the message names. "
-            + $"{RetryOrSkip} "
-            + "To correct the step, publish the workflow, and retry with the latest version.",
+            RollBack)
+        {
+            Skip = "To accept that this run interrupts the named workloads, use `runs skip` instead of a retry. "
+                + "The run then still drains and changes each node.",
+        },
+        [nameof(Activities.Runbooks.RunbookException)] = new(
+            "Remove the cause that the message names. A retry runs the step again. "
+            + "To correct the step, publish the workflow, and retry with the latest version.")
+        {
+            Skip = SkipContinues,
+        },
         [nameof(Runtime.Activities.RunFailedException)] =
             "The workflow reports this failure on purpose. Remove the cause that its message names.",
-        [nameof(Runtime.Authoring.Verdicts.UnhandledOutcomeException)] =
-            "Remove the cause that the message names. "
-            + $"{RetryOrSkip} "
-            + "You can also correct the step or connect that outcome in Studio, and retry with the latest version.",
+        [nameof(Runtime.Authoring.Verdicts.UnhandledOutcomeException)] = new(
+            "Remove the cause that the message names. A retry runs the step again. "
+            + "You can also correct the step or connect that outcome in Studio, and retry with the latest version.")
+        {
+            Skip = SkipContinues,
+        },
         [nameof(Activities.Steps.StepInputException)] = new(
             "If an input of the run is wrong, cancel it and start a new one. "
             + "Otherwise, correct the step in Studio, publish it, and retry with the latest version.",
@@ -226,12 +238,14 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
             Remedy.RestartMachine,
             Remedy.DeleteMachine(Remedy.MasterLost),
             Remedy.DeleteMachine(Remedy.WorkerLost),
-            Remedy.Run(Remedy.SpecIsWrong, Cancel, $"apply {Name} --spec FILE")),
+            ApplySpec),
         [nameof(UnfitImageException)] = new(
             "Set another operatingSystem.version in the spec, use `runs cancel` instead of a retry, "
-            + $"then `masterplan apply {Name} --spec FILE`. "
-            + "`runs skip` continues with this image.",
-            Remedy.Run(Remedy.SpecIsWrong, Cancel, $"apply {Name} --spec FILE")),
+            + $"then `masterplan apply {Name} --spec FILE`.",
+            ApplySpec)
+        {
+            Skip = "`runs skip` continues with this image.",
+        },
         [nameof(Activities.Drills.DrillException)] = "Change or delete the objects that the message names, "
             + "or remove its other cause.",
         [nameof(ExoscaleException)] = Cloud,
@@ -338,9 +352,11 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
             MakeRoom),
         ["Etcd"] = Members,
         ["Gates"] = new(
-            $"`masterplan status {Name}` names the part that does not answer, and its remedy. "
-            + "To continue without proof, skip this step.",
-            [Compact, .. NodeOrService.Ways]),
+            $"`masterplan status {Name}` names the part that does not answer, and its remedy.",
+            [Compact, .. NodeOrService.Ways])
+        {
+            Skip = "To continue without proof, skip this step.",
+        },
         ["Health"] = Api,
         ["Hooks"] = "Check that Masterplan's database answers.",
         ["Runbooks"] = new(
@@ -386,7 +402,15 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
     /// <summary>The input of the run that a retry should correct.</summary>
     public string? WrongInput { get; init; }
 
-    public Advice WithoutSkip() => this with { Text = Text.Replace(RetryOrSkip, "A retry runs the step again.", StringComparison.Ordinal) };
+    /// <summary>Follows the text if the step may be skipped.</summary>
+    public string? Skip { get; init; }
+
+    /// <summary>The same advice for a run that `apply` has started.</summary>
+    public Advice ForApply() => this with
+    {
+        Text = Text.Replace(BootstrapAgain, ApplyAgain, StringComparison.Ordinal),
+        Ways = [.. Ways.Select(way => way == BootstrapSpec ? ApplySpec : way)],
+    };
 
     public static implicit operator Advice(string text) => new(text);
 }

@@ -26,10 +26,10 @@ internal static class IncidentRemedy
 
     public static string Of(Incident incident, string? cluster, bool isOfApply = false)
     {
-        var advice = incident.SkipRefusal is null ? Find(incident) : Find(incident).WithoutSkip();
+        var advice = Find(incident, isOfApply);
         var text = advice.Text;
-        if (isOfApply)
-            text = text.Replace(BootstrapAgain, ApplyAgain, StringComparison.Ordinal);
+        if (advice.Skip is not null && MaySkip(incident))
+            text += $" {advice.Skip}";
 
         return text.Replace(Name, cluster is { Length: > 0 } ? cluster : Name, StringComparison.Ordinal);
     }
@@ -61,9 +61,9 @@ internal static class IncidentRemedy
     }
 
     /// <summary>The same advice as data. Its last remedy retries the run.</summary>
-    public static IReadOnlyList<Remedy> DataOf(Incident incident, string? cluster, string run) =>
+    public static IReadOnlyList<Remedy> DataOf(Incident incident, string? cluster, string run, bool isOfApply = false) =>
     [
-        .. Find(incident).Ways.Append(Remedy.Run(Remedy.Always, Retry))
+        .. Find(incident, isOfApply).Ways.Append(Remedy.Run(Remedy.Always, Retry))
             .Select(remedy => remedy.With(Name, cluster is { Length: > 0 } ? cluster : Name).With(Run, run)),
     ];
 
@@ -71,16 +71,21 @@ internal static class IncidentRemedy
     public static string CauseOf(Incident incident) =>
         ValueOrigin.Parse(incident.Cause) is null ? incident.Cause ?? ReleasedText.ReadCause(incident.Message) : Causes.Other;
 
-    private static Advice Find(Incident incident)
+    private static Advice Find(Incident incident, bool isOfApply = false)
     {
         var advice = OfCause(incident);
+        var isOfUsersStep = advice.NeedsCorrection || advice == OfFaults[nameof(Activities.Runbooks.RunbookException)];
+        if (isOfApply)
+            advice = advice.ForApply();
         if (incident.NewerVersion is not { } version || advice.EndsRun)
             return advice;
 
         var text = $"Version {version} of the workflow is newer than this run's, and an admin can continue the run with it.";
-        var isOfUsersStep = advice.NeedsCorrection || advice == OfFaults[nameof(Activities.Runbooks.RunbookException)];
-        var rest = isOfUsersStep ? "" : $" If it does not correct the step: {advice.Text}";
-        return new(text + rest, [Remedy.Run(Remedy.WorkflowIsCorrected, $"{Retry} --latest"), .. advice.Ways]) { NeedsCorrection = true };
+        var latest = new Advice(text, [Remedy.Run(Remedy.WorkflowIsCorrected, $"{Retry} --latest"), .. advice.Ways]) { NeedsCorrection = true };
+        if (isOfUsersStep)
+            return latest;
+
+        return latest with { Text = $"{text} If it does not correct the step: {advice.Text}", Skip = advice.Skip };
     }
 
     /// <summary>A known cause needs no list of guesses.</summary>

@@ -38,7 +38,7 @@ internal static class ValueAdvice
         ValueOrigin.Spec => new(
             $"The value is in the cluster's spec. Cancel this run, and correct the spec with `masterplan apply {Name} --spec FILE`. "
                 + "Then start the workflow again.",
-            Remedy.Run(Remedy.SpecIsWrong, Cancel, $"apply {Name} --spec FILE"))
+            ApplySpec)
         {
             EndsRun = true,
         },

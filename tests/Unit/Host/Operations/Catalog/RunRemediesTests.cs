@@ -42,15 +42,20 @@ public sealed class RunRemediesTests
     [InlineData("cluster-bootstrap", "`masterplan bootstrap demo --spec FILE`", "apply")]
     public void A_wrong_spec_is_corrected_with_the_command_that_has_started_the_run(string root, string advised, string other)
     {
-        var text = RunRemedies.Of(IncidentOf("Masterplan.ApplySettings", "ConfigurationException") with { RootWorkflow = root }, "demo");
+        var incident = IncidentOf("Masterplan.ApplySettings", "ConfigurationException") with { RootWorkflow = root };
 
-        text.ShouldContain(advised);
-        text.ShouldNotContain(other);
+        RunRemedies.Of(incident, "demo").ShouldContain(advised);
+        RunRemedies.Of(incident, "demo").ShouldNotContain(other);
+        RunRemedies.DataOf(incident, "demo", "r").Select(TextOf).ShouldAllBe(commands => !commands.Contains(other));
     }
 
     [Theory]
     [InlineData("UnhandledOutcomeException")]
     [InlineData("RunbookException")]
+    [InlineData("GateException")]
+    [InlineData("HookException")]
+    [InlineData("WorkloadException")]
+    [InlineData("UnfitImageException")]
     public void The_text_offers_no_skip_that_would_be_refused(string fault)
     {
         var incident = IncidentOf("Masterplan.RunCommand", fault);
