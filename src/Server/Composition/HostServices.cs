@@ -63,6 +63,7 @@ internal static class HostServices
         .AddRecordWriter(setup.Store)
         .AddRuns()
         .AddCloud(setup.Cloud)
+        .AddSingleton(VolumesOf(setup.Folder, setup.Store))
         .AddBucketKey()
         .AddSingleton(new SimulatedStorage(Path.Combine(setup.Folder.Root, "rehearsal", "buckets")))
         .AddMessages(setup.Store)
@@ -123,6 +124,16 @@ internal static class HostServices
         .AddSingleton<KeyUses>()
         .AddSingleton<Persons>()
         .AddSingleton<Accounts>();
+
+    /// <summary>The image sets this variable. With PostgreSQL, the data folder holds nothing that must last.</summary>
+    private static RequiredVolumes VolumesOf(DataFolder data, StoreSettings store)
+    {
+        if (Settings.Read("MASTERPLAN_REQUIRE_VOLUMES") != "true")
+            return new([]);
+
+        var keys = KeyRing.Folder(data).FullName;
+        return store.IsShared ? new([keys]) : new([data.Root, keys]);
+    }
 
     /// <summary>The values of a shipped workflow come from the spec, or have passed the checks of its start.</summary>
     private static string? OriginOfValue(ActivityExecutionContext step, Exception fault)

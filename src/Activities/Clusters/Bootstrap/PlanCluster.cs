@@ -67,7 +67,10 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
 
         var next = await ReviseAsync(context, known, cancellationToken);
         if (known is null && context.GetService<IClouds>() is { } clouds)
+        {
+            context.GetService<RequiredVolumes>()?.RefuseIfMissing(clouds, name);
             await UnrecordedCluster.RefuseAsync(clouds, new(next.Spec), cancellationToken);
+        }
 
         if (known?.ReadSpec().LastKnown is { SecondPerson: true } guarded && !next.Spec.SecondPerson)
             await DataLoss.OfSecondPerson(name).ConfirmAsync(new(context, new ClusterPlan(guarded), cancellationToken));

@@ -21,8 +21,7 @@ namespace Masterplan.Operations.Clusters.Bootstrap;
 internal sealed class BootstrapOperation : Operation
 {
     public static OperationInput Spec { get; } = new("Spec", InputKind.Spec,
-        "The cluster's spec (YAML or JSON), or - for standard input; without it the one known, "
-        + "or the defaults.")
+        "The cluster's spec (YAML or JSON), or - for standard input (default: the stored spec, or the default one).")
     {
         ValueName = "FILE",
         Joining = Joining.SameOrNone,
@@ -50,7 +49,7 @@ internal sealed class BootstrapOperation : Operation
     public override string Command => "bootstrap";
 
     public override string Summary =>
-        "Build a cluster, or bring one to what its spec says. May be run at any time.";
+        "Build a cluster, or make an existing one match its spec. May be run at any time.";
 
     public override string Label => "Bootstrap cluster";
 
@@ -92,7 +91,10 @@ internal sealed class BootstrapOperation : Operation
         var plan = new ClusterPlan(spec) { CreatedAt = known?.CreatedAt };
         IgnitionConfig.CheckSize(plan);
         if (known is null)
+        {
+            scope.Get<RequiredVolumes>().RefuseIfMissing(scope.Get<IClouds>(), scope.Cluster);
             await UnrecordedCluster.RefuseAsync(scope.Get<IClouds>(), plan, scope.CancellationToken);
+        }
 
         EmulationFlags.Check(spec, known, scope.Get<UpgradeRecords>());
         var current = known?.ReadSpec().LastKnown;
