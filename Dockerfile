@@ -1,25 +1,23 @@
-# Builds Masterplan and puts it, with Elsa Studio's files, into an image that runs as nobody in particular on a read-only root.
+# Builds the same image as ./release, from the sources. Its last stage repeats ops/image/config.json.
 FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
 RUN apt-get update && apt-get install -y --no-install-recommends nodejs npm && rm -rf /var/lib/apt/lists/*
 WORKDIR /source
-COPY global.json Directory.Build.props Directory.Packages.props BannedSymbols.txt .editorconfig ./
-COPY src ./src
-COPY workflows ./workflows
-COPY runbooks ./runbooks
-COPY docs ./docs
-COPY ops ./ops
-COPY README.md CHANGELOG.md CONTRIBUTING.md LICENSE ./
-COPY benchmarks/README.md ./benchmarks/
-RUN dotnet publish src/Host --configuration Release -p:RunAnalyzers=false -p:RestoreLockedMode=true --output /program
+COPY . .
+RUN dotnet publish src/Host --configuration Release --use-current-runtime --self-contained -p:RunAnalyzers=false -p:RequireStudio=true --output /program
 
-FROM mcr.microsoft.com/dotnet/aspnet:10.0
-ENV DOTNET_EnableDiagnostics=0 MASTERPLAN_DATA=/data MASTERPLAN_KEYS=/keys
-RUN mkdir /data /keys && chown "$APP_UID:$APP_UID" /data /keys && chmod 700 /data /keys
+FROM debian:12 AS files
+ARG TARGETARCH
+ARG KUBECTL_VERSION=v1.36.2
+ADD https://dl.k8s.io/release/$KUBECTL_VERSION/bin/linux/$TARGETARCH/kubectl /kubectl
 COPY --from=build /program /program
-USER $APP_UID
-VOLUME ["/data", "/keys"]
+COPY ops/image/root /make-root
+RUN /make-root /program /kubectl /image && chown 1654:1654 /image/data /image/keys /image/home/app
+
+FROM scratch
+COPY --from=files /image /
+USER 1654:1654
+ENV PATH=/usr/bin HOME=/home/app DOTNET_EnableDiagnostics=0 MASTERPLAN_DATA=/data MASTERPLAN_KEYS=/keys MASTERPLAN_REQUIRE_VOLUMES=true
 EXPOSE 8080
-HEALTHCHECK --interval=10s --timeout=5s --start-period=60s \
-    CMD ["bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/8080 && printf 'GET /health/live HTTP/1.0\\r\\n\\r\\n' >&3 && grep -q live <&3"]
+HEALTHCHECK --interval=10s --timeout=5s --start-period=60s CMD ["wget", "-q", "-Y", "off", "-O", "/dev/null", "http://127.0.0.1:8080/health/live"]
 ENTRYPOINT ["/program/masterplan"]
 CMD ["serve", "--urls", "http://0.0.0.0:8080", "--insecure-http"]

@@ -79,6 +79,10 @@ services:
     environment:
       MASTERPLAN_DATA: /data/rehearsal
     ports: ["127.0.0.1:8080:8080"]
+    read_only: true
+    tmpfs: ["/tmp"]
+    cap_drop: ["ALL"]
+    security_opt: ["no-new-privileges:true"]
     volumes:
       - data:/data
       - keys:/keys

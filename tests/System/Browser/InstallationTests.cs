@@ -11,7 +11,7 @@ namespace Masterplan.Browser;
 /// <summary>The main job from the files of a release, outside the checkout. Making the release takes minutes.</summary>
 [Trait("Length", "long")]
 [Collection(nameof(AfterOtherWindows))]
-public sealed class InstallationTests(Chromium chromium, InstallationTests.Release release) : IClassFixture<InstallationTests.Release>
+public sealed partial class InstallationTests(Chromium chromium, InstallationTests.Release release) : IClassFixture<InstallationTests.Release>
 {
     private const string Password = "a long first password";
 
@@ -73,7 +73,7 @@ public sealed class InstallationTests(Chromium chromium, InstallationTests.Relea
     public async Task The_checksums_cover_every_file()
     {
         var verified = await UserShell.AdministerAsync("cd \"$1\"; sha256sum --check SHA256SUMS | cut -d: -f1", release.Folder);
-        var files = Directory.GetFiles(release.Folder).Select(Path.GetFileName).Except(["SHA256SUMS"]);
+        var files = Directory.GetFiles(release.Folder).Select(Path.GetFileName).Except(["SHA256SUMS", "SHA256SUMS.sig"]);
         verified.Split('\n', StringSplitOptions.RemoveEmptyEntries).ShouldBe(files, ignoreOrder: true);
     }
 
@@ -147,12 +147,16 @@ public sealed class InstallationTests(Chromium chromium, InstallationTests.Relea
 
         public string Folder => $"{_maker.Home}/release";
 
+        public string PublicKey => $"{Folder} key.pub";
+
         public async ValueTask InitializeAsync() => await UserShell.AdministerAsync("""
+            ssh-keygen -q -t ed25519 -N '' -f "$2 key"
             if [ -n "${MASTERPLAN_RELEASE:-}" ]; then
                 cp -r "$MASTERPLAN_RELEASE" "$2"
+                ssh-keygen -Y sign -n file -f "$2 key" <"$2/SHA256SUMS" >"$2/SHA256SUMS.sig"
             else
                 git clone --quiet "file://$1" "$2 clone"
-                "$2 clone/release" --without-elsa "$2"
+                "$2 clone/release" --without-elsa --sign "$2 key" "$2"
                 rm -rf "$2 clone"
             fi
             chmod -R a+rX "$2"

@@ -10,6 +10,9 @@ public sealed class ReleaseScriptTests
     [InlineData("mkdir ../out; touch ../out/old", "../out", "out' is not empty")]
     [InlineData("rm -rf .git", "", "is not a clone")]
     [InlineData("", "--quick", "'--quick' is unknown")]
+    [InlineData("", "--sign", "--sign needs an existing file")]
+    [InlineData("", "--sign release", "is not an SSH key")]
+    [InlineData("touch ../kubectl", "--kubectl ../kubectl", "is not a program")]
     public async Task It_refuses_before_it_builds(string change, string arguments, string reason)
     {
         var printed = await UserShell.AdministerAsync($"""
