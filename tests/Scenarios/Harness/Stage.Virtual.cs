@@ -109,10 +109,12 @@ public sealed partial class Stage
     /// <summary>As <see cref="PipeAsync"/>, with the errors between the lines of the output.</summary>
     public async Task<Ended> TypeAsync(string input, string[] arguments)
     {
-        using var running = StartMasterplan(
-            arguments, isRemote: false, new() { ["MASTERPLAN_DATA"] = Data }, input, mergesErrors: true);
+        using var running = Type(input, arguments);
         return Note(await running.EndAsync());
     }
+
+    public Running Type(string input, string[] arguments) =>
+        StartMasterplan(arguments, isRemote: false, new() { ["MASTERPLAN_DATA"] = Data }, input, mergesErrors: true);
 
     public async Task<Ended> KubectlAsync(params IEnumerable<string> arguments)
     {

@@ -72,6 +72,7 @@ internal sealed partial class ReadersShell : IDisposable
                 OffTheClockAsync(() => _stage.TypeAsync("", words[1..])),
             [Program, .. var words] when words[^1] != "&" => _stage.TypeAsync("", words),
             ["echo", var input, "|", Program, .. var words] => _stage.TypeAsync($"{input}\n", words),
+            ["timeout", "--signal=KILL", var seconds, Program, .. var words] => KillAsync(words, Number(seconds)),
             ["kubectl", .. var words] => _stage.KubectlAsync(words),
             ["curl", .. var options, var url] => RequestAsync(options, url),
             ["cp" or "echo" or "mkdir" or "openssl" or "rm" or "sed", ..] =>
@@ -108,6 +109,13 @@ internal sealed partial class ReadersShell : IDisposable
         }
 
         return Printed("");
+    }
+
+    private async Task<Ended> KillAsync(string[] arguments, int seconds)
+    {
+        using var running = _stage.Type("", arguments);
+        await Task.Delay(TimeSpan.FromSeconds(seconds), Clock);
+        return await running.KillAsync();
     }
 
     private async Task<Ended> CaptureAsync(string[] arguments, Action<string> store)

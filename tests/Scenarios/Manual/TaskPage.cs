@@ -58,6 +58,7 @@ internal sealed partial class TaskPage(string name)
 
     [GeneratedRegex("""
           ^```yaml\n \#\ (?<file>\S+\.yaml)\n (?<content>(.*\n)*?) ```
+        | ^`(?<file>\S+\.json)`.*:\n\n ```json\n (?<content>(.*\n)*?) ```
         | ^<!--\ \$\ (?<hidden>.+)\ -->
         | ^\$\ (?<shown>(.*\\\n)*.+)\n (?<output>((?!\$\ |```).*\n)*)
         """, RegexOptions.Multiline | RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture)]

@@ -1,4 +1,5 @@
 using Masterplan.Operations.Access;
+using Microsoft.Playwright;
 
 namespace Masterplan.Browser;
 
@@ -118,7 +119,7 @@ public sealed class ActionTests(Chromium chromium) : BrowserTests
     }
 }
 
-/// <summary>Takes the pictures of the README. <c>PICTURES=docs/images</c> replaces them.</summary>
+/// <summary>Takes the pictures of the README and the console. <c>PICTURES=docs/images</c> replaces them.</summary>
 [Trait("Length", "long")]
 public sealed class PictureTests(Chromium chromium) : BrowserTests
 {
@@ -127,23 +128,38 @@ public sealed class PictureTests(Chromium chromium) : BrowserTests
     {
         await using var window = await Window.OpenAsync(chromium, Server, AccessRole.Admin, 1400, 860);
         var page = window.Page;
-        await page.GotoAsync("/clusters/new");
-        await page.FillAsync("[name=name]", "demo");
-        await page.ClickAsync("text=Show what will happen");
-        await page.ClickAsync("button[name=start]");
-        await page.WaitForSelectorAsync("#head .state:has-text('succeeded')");
-        await page.GotoAsync("/clusters/demo/backup");
-        await page.ClickAsync("text=Show what will happen");
-        await page.ClickAsync("button[name=start]");
-        await page.WaitForSelectorAsync("#head .state:has-text('succeeded')");
+        foreach (var cluster in new[] { "demo", "shop" })
+        {
+            await page.GotoAsync("/clusters/new");
+            await page.FillAsync("[name=name]", cluster);
+            await StartAsync(page);
+            await page.GotoAsync($"/clusters/{cluster}/backup");
+            await StartAsync(page);
+        }
+
         await page.GotoAsync("/clusters/demo");
         await page.WaitForSelectorAsync("#head .state:has-text('Healthy')");
         await page.WaitForSelectorAsync("text=no OS update is waiting");
         await TakeAsync(window, "cluster");
+        await page.GotoAsync("/clusters/shop/upgrade");
+        await StartAsync(page);
+        await TakeAsync(window, "run");
+        await page.GotoAsync("/timeline");
+        await TakeAsync(window, "timeline");
+
         await new Designer(window).OpenAsync("cluster-bootstrap");
         await TakeAsync(window, "designer");
+        await new Designer(window).OpenAsync("node-upgrade");
+        await TakeAsync(window, "node-upgrade");
         await new Designer(window).CreateAsync("Drain on alert", template: "alert-drain");
         await TakeAsync(window, "runbook");
+    }
+
+    private static async Task StartAsync(IPage page)
+    {
+        await page.ClickAsync("text=Show what will happen");
+        await page.ClickAsync("button[name=start]");
+        await page.WaitForSelectorAsync("#head .state:has-text('succeeded')");
     }
 
     private static async Task TakeAsync(Window window, string name)

@@ -6,7 +6,7 @@ namespace Masterplan.Rehearsals;
 
 public sealed partial class DocumentedCommandsTests
 {
-    // The tour and the README run `simulate`, which needs a core of its own.
+    // The tour runs `simulate`, which needs a core of its own.
     [Fact(DisableParallelization = true)]
     [Trait("Length", "long")]
     public async Task The_tour_works_as_it_is_written()
@@ -21,17 +21,20 @@ public sealed partial class DocumentedCommandsTests
     }
 
     /// <summary>All but <c>./test</c>, which is what runs this test.</summary>
-    [Fact(DisableParallelization = true)]
+    [Fact]
     [Trait("Length", "long")]
     public async Task The_readme_works_as_it_is_written()
     {
         await using var stage = Stage.OfProcesses();
         var page = await ReadAsync("../README.md");
-        Commands().Replace(page, "").Split("```").Where((_, index) => index % 2 == 1).ShouldAllBe(block => block.StartsWith("console"));
+        Commands().Replace(page, "").Split("```").Where((_, index) => index % 2 == 1).ShouldAllBe(block => block.StartsWith("console") || block.StartsWith("json"));
         var lines = Script(page, "# Masterplan", "Licence").Split('\n').Where(line => !line.StartsWith("./test ", StringComparison.Ordinal));
 
         foreach (var line in lines.Where(line => line.Length > 0))
             (await stage.BashAsync(line)).ShouldSucceed();
+
+        var withFault = string.Join('\n', page.Split('\n').Where(line => line.Contains("etcd.yaml")).Select(line => line["$ ".Length..]));
+        (await stage.BashAsync(withFault)).ShouldSucceed().Output.ShouldContain("is still held by");
     }
 
     /// <summary>Slow, because the step must reach its deadline of 30 simulated minutes. The whole tour includes it.</summary>

@@ -47,7 +47,7 @@ public sealed class LayersTests
     [Fact]
     public void The_architecture_page_has_a_line_for_each_top_folder()
     {
-        var page = File.ReadAllText(Repository.PathOf("docs/architecture.md"));
+        var page = File.ReadAllText(Repository.PathOf("contributing/architecture.md"));
         var projects = Sources.Types.Select(type => type.Folder.Split('/')).GroupBy(parts => parts[1]);
 
         foreach (var project in projects)
@@ -64,7 +64,7 @@ public sealed class LayersTests
     [Fact]
     public void The_files_that_the_architecture_page_names_exist()
     {
-        var page = File.ReadAllText(Repository.PathOf("docs/architecture.md"));
+        var page = File.ReadAllText(Repository.PathOf("contributing/architecture.md"));
         var paths = Regex.Matches(page, @"`(\w+/[\w/-]+\.(cs|json))`").Select(path => path.Groups[1].Value).ToList();
 
         paths.ShouldNotBeEmpty();
