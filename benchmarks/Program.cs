@@ -5,6 +5,7 @@ using Masterplan.Bench.Hosts;
 using Masterplan.Bench.Labs;
 using Masterplan.Bench.Mutants;
 using Masterplan.Bench.Pki;
+using Masterplan.Bench.Reports;
 using Masterplan.Bench.Runtime;
 using Masterplan.Bench.Serving;
 
@@ -17,6 +18,6 @@ var root = new RootCommand("Measures Masterplan on this machine.")
     SimulateBench.Create(), ApplicationsBench.Create(), CommandsBench.Create(), ProbeBench.Create(),
     RunbookBench.Create(), ApplyBench.Create(), MutantsBench.Create(), VolumesBench.Create(), SelftestBench.Create(),
     BackupYearBench.Create(), FetchBench.Create(), ArchiveBench.Create(), SweepBench.Create(), KeyRingBench.Create(),
-    EncryptionBench.Create(),
+    EncryptionBench.Create(), FiguresBench.Create(),
 };
 return await root.Parse(args).InvokeAsync();
