@@ -89,8 +89,8 @@ kubernetes:
   autoUpgrade: off
   # How many days after its release a patch version is installed automatically, 0 to 90.
   autoUpgradeAfterDays: 7
-  # Another cluster of this host, such as staging. A patch is then due only when that cluster has run it in good health
-  # for autoUpgradeAfterDays.
+  # Another cluster of this host, such as staging. A patch is then due only when that cluster has been healthy on it for
+  # autoUpgradeAfterDays.
   autoUpgradeFollows: ""
   # The services' addresses; the first is the API server's, the tenth the cluster DNS's.
   serviceCidr: 10.100.0.0/16
@@ -151,7 +151,7 @@ etcd:
 
 # The pod network.
 network:
-  # What connects the pods: flannel or cilium. It cannot be changed for existing clusters.
+  # The network plugin: flannel or cilium. It cannot be changed for existing clusters.
   plugin: flannel
   # An existing private network of Exoscale with DHCP, over which the nodes reach each other. Empty: they use their
   # public addresses. It cannot be changed for existing clusters.
@@ -217,7 +217,7 @@ access:
     # The claim with a person's groups. Kubernetes knows them as oidc:GROUP.
     groupsClaim: groups
 
-# What is installed on top.
+# The add-ons to install.
 addOns:
   # Cluster DNS.
   coreDns: true
@@ -292,7 +292,7 @@ maintenance:
   maxUnavailable: 1
   # How many spare workers each pool gets while an upgrade or a replacement drains its workers, 0 to 100.
   maxSurge: 0
-  # Whether a drain first adds a replica to a Deployment that would otherwise have a gap, or whose budget allows no
+  # Whether a drain first adds a replica to a Deployment that would otherwise have downtime, or whose budget allows no
   # eviction. Clusters of earlier releases have it switched off.
   extraReplicas: true
   # How many minutes a run waits for an extra replica, or for a moved pod that cannot start, 1 to 45.

@@ -10,7 +10,7 @@ using Masterplan.Runtime.Authoring.Verdicts;
 namespace Masterplan.Activities.Etcd.Backups;
 
 [Activity("Masterplan", "etcd",
-    "Takes a snapshot of both etcd clusters and stores it away from the nodes. "
+    "Takes a snapshot of both etcd clusters and stores it outside the cluster. "
     + "Then takes snapshots of the volumes that the spec chooses. "
     + "Deletes the backups that the spec does not keep, unless it is part of another operation.",
     DisplayName = "Back up etcd")]

@@ -8,7 +8,7 @@ namespace Masterplan.Activities.Lifecycle;
 
 [Activity("Masterplan", "Certificates",
     "Lists the nodes that can get new certificates now. "
-    + "Skips and reports nodes that are away, or that another run is changing.",
+    + "Skips and reports nodes that are down, or that another run is changing.",
     DisplayName = "Choose nodes to renew")]
 public sealed class ChooseNodesToRenew : ClusterActivity, IPreviewed
 {

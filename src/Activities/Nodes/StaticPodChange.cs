@@ -148,7 +148,7 @@ internal static class StaticPodChange
 
     /// <summary>
     /// A busy port, as after a failed restart of etcd, is a transient fault.
-    /// <see cref="DurableActivity"/> retries the step until the port is free.
+    /// <see cref="DurableActivity"/> retries the step until its deadline.
     /// </summary>
     private static Progress WaitOrRetry(INode node, List<Obstacle> obstacles)
     {
@@ -162,7 +162,7 @@ internal static class StaticPodChange
         var (pod, busy) = obstacles[0];
         throw new NodeException(
             $"Port {busy!.Port} of node '{node.Name}', which static pod '{pod.Name}' needs, is still held by {busy.Process}. "
-                + "It is tried again until the port is free; to free it by hand, end that process.",
+                + "The step is retried until its deadline. If the port stays busy, end that process.",
             isTransient: true)
         {
             Cause = pod.Name == StaticPods.Etcd ? Causes.EtcdPortBusy : null,

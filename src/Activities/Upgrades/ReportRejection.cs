@@ -9,7 +9,7 @@ namespace Masterplan.Activities.Upgrades;
     DisplayName = "Report rejection")]
 public sealed class ReportRejection : ClusterActivity, IUnplanned
 {
-    [Input(DisplayName = "Person", Description = "Who has rejected it.")]
+    [Input(DisplayName = "Person", Description = "The person who rejected it.")]
     public Input<string> Person { get; set; } = new("");
 
     protected override Task<Progress> AttemptAsync(ClusterScope scope)

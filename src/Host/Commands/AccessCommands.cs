@@ -56,7 +56,7 @@ internal static class AccessCommands
 internal static class AuditCommand
 {
     private static readonly Option<string?> Cluster =
-        new("--cluster") { Description = "Only what concerned this cluster.", HelpName = "NAME" };
+        new("--cluster") { Description = "Only the entries of this cluster.", HelpName = "NAME" };
     private static readonly Option<bool> Verify = new("--verify") { Description = "Check that no line was changed or removed." };
 
     /// <summary>A check reads the backups' manifests in all buckets.</summary>
@@ -142,7 +142,8 @@ internal static class RegistryCommands
         Description = "The registry or mirror, such as registry.example.org:5000.",
     };
 
-    private static readonly Option<string> User = new("--username") { Description = "The name there.", Required = true, HelpName = "USER" };
+    private static readonly Option<string> User =
+        new("--username") { Description = "The user name for that registry.", Required = true, HelpName = "USER" };
 
     public static Command Login() =>
         new Command("registry-login", "Let nodes use a registry or mirror that asks for a password, which is read from standard input.")

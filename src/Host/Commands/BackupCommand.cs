@@ -13,26 +13,26 @@ namespace Masterplan.Host.Commands;
 internal static class BackupCommand
 {
     private static readonly Option<bool> List =
-        CommonOptions.Of<bool>("--list", null, "Show the backups that there are, newest first; take none.");
+        CommonOptions.Of<bool>("--list", null, "List the backups, newest first, instead of taking one.");
     private static readonly Option<string?> Fetch = new("--fetch")
     {
-        Description = "Fetch a backup and the newest records from a bucket (default: the spec's); take none. "
-            + "A new machine needs the key ring, the bucket's key, and its URL, such as https://sos-ch-gva-2.exo.io/my-backups. "
-            + "Without a bucket, or with 'cluster', adopt what the cluster can prove.",
+        Description = "Download a backup and the cluster's newest state from a bucket (default: the bucket in the spec). "
+            + "A new host needs the key ring, the bucket's key, and its URL, such as https://sos-ch-gva-2.exo.io/my-backups. "
+            + "Without a bucket, or with 'cluster', read the encryption key, version and machines from the running cluster.",
         HelpName = "URL",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
     private static readonly Option<string?> Diff = new("--diff")
     {
-        Description = "List what was created, changed and deleted since a backup (default: as for restore); take none.",
+        Description = "List the objects that were created, changed or deleted since a backup (default: the one that restore would use).",
         HelpName = "ID",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
     private static readonly Option<string?> Out = CommonOptions.Of<string?>("--out", "FILE",
         "Take a backup, and write it with all keys of the cluster to a new tar file, or with '-' to a pipe. "
-            + "With --backup, write that one and take none. For admins.");
+            + "With --backup, write that backup instead of a new one. Needs an admin.");
 
     private static readonly Option<string> Backup = InputOption.Option<string>(DrillOperation.Backup);
 

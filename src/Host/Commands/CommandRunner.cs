@@ -93,7 +93,7 @@ internal static class CommandRunner
 internal static class RootCommandFactory
 {
     private const string Description =
-        "Masterplan builds, grows, upgrades and looks after multi-master Kubernetes clusters on Exoscale, as durable workflows.";
+        "Masterplan builds, grows, upgrades and repairs multi-master Kubernetes clusters on Exoscale, as durable workflows.";
 
     public static RootCommand Create()
     {

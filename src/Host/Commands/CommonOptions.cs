@@ -22,7 +22,7 @@ internal static class CommonOptions
     public static Option<string?> Faults { get; } =
         Of<string?>("--faults", "NAMES", "Rehearsal: faults to inject, comma-separated; 'none' ends all.");
 
-    public static Option<int?> Seed { get; } = Of<int?>("--seed", "N", "Rehearsal: what decides where faults strike (default 1).");
+    public static Option<int?> Seed { get; } = Of<int?>("--seed", "N", "Rehearsal: the random seed of the faults (default 1).");
 
     public static Option<string?> Cloud { get; } = Of<string?>("--cloud", "CLOUD",
         "Where to work: 'rehearsal' or 'exoscale' (default: exoscale where its credentials are set).",

@@ -7,7 +7,7 @@ namespace Masterplan.Host.Commands;
 
 internal static class ForgetCommand
 {
-    private const string Summary = "Stop looking after a cluster, which keeps running. For admins, after `backup --out`.";
+    private const string Summary = "Stop managing a cluster, which keeps running. For admins, after `backup --out`.";
 
     private static readonly Option<bool> Yes = CommonOptions.Of<bool>("--yes", null, "Do not ask for the cluster's name.");
     private static readonly Option<bool> DryRun = CommonOptions.Of<bool>("--dry-run", null, "List what would stop; change nothing.");

@@ -24,7 +24,7 @@ internal static class InitCommand
     private static readonly Option<string?> Bucket =
         CommonOptions.Of<string?>("--bucket", "NAME", "Production: the bucket for backups (default: NAME-backups-RANDOM).");
 
-    public static Command Create() => CommonOptions.Create("init", "Write a short spec to NAME.yaml. Asks for what no option says.",
+    public static Command Create() => CommonOptions.Create("init", "Write a short spec to NAME.yaml. Asks for the values that you omit.",
         CommonOptions.Cluster, Preset, Zone, Networks, ClosedApi, PrivateNetwork, Bucket).Running(RunAsync);
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)

@@ -16,7 +16,7 @@ internal static class KeysCommand
 
     public static Command Create() => new Command("keys", "The API keys of machines: list, add, remove.")
     {
-        new Command("add", "Create a key and print it, this once.")
+        new Command("add", "Create an API key. It is printed only once.")
         {
             Name, CommonOptions.Server, Role, Workflow, Cluster, PlanOnly, Days,
         }.Changing(AddAsync),

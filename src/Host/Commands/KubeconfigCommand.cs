@@ -7,12 +7,12 @@ internal static class KubeconfigCommand
     private static readonly Option<bool> Path =
         CommonOptions.Of<bool>("--path", null, "Write it to a file that only you can read, and print the file's path.");
     private static readonly Option<string> For = CommonOptions.Of("--for", "PERSON",
-        "Whom the certificate names, as the API servers log it (default: you).", _ => Environment.UserName);
+        "The user name in the certificate, which the API servers log (default: your own).", _ => Environment.UserName);
     private static readonly Option<int> Days =
-        CommonOptions.Days("For how many days it is valid. Kubernetes cannot revoke it before.", standard: 1);
+        CommonOptions.Days("The certificate's validity in days. Kubernetes cannot revoke it.", standard: 1);
     private static readonly Option<bool> SignIn = CommonOptions.Of<bool>("--sign-in", null,
-        "Contains no certificate: kubectl signs in at the identity provider of the spec (access.oidc). Needs the kubectl plugin "
-            + "oidc-login.");
+        "Create a kubeconfig without a certificate, with which kubectl signs in at the spec's identity provider (access.oidc). "
+            + "Needs the kubectl plugin oidc-login.");
 
     public static Command Create() => new Command("kubeconfig", "Create a kubeconfig with an administrator's certificate of its own.")
     {

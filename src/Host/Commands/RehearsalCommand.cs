@@ -9,7 +9,7 @@ namespace Masterplan.Host.Commands;
 internal static class RehearsalCommand
 {
     public static Command Create() =>
-        new("rehearsal", "The simulated Exoscale and its nodes: a process of its own that outlives its clients.")
+        new("rehearsal", "Start, stop or inspect the simulated Exoscale, which runs as a background process.")
     {
         Start(), Stop(), Status(), OsUpdate(), Serve(),
     };
@@ -46,7 +46,7 @@ internal static class RehearsalCommand
         });
 
     private static Command OsUpdate() => Create(
-        "os-update", "Have a new version of the operating system wait for a reboot on every node, as update-engine does.",
+        "os-update", "Simulate an update of the operating system, so that every node needs a reboot.",
         async (process, _, cancellationToken) =>
         {
             var nodes = await RehearsalProcess.UpdateOperatingSystemAsync(await process.StartAsync(new RehearsalStart(), cancellationToken),

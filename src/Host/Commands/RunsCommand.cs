@@ -29,7 +29,7 @@ internal static class RunsCommand
     private static readonly Option<string> StartedBy = CommonOptions.Of<string>("--started-by", "NAME",
         "Only runs that this user, key or trigger started. 'schedule' selects all scheduled runs.");
     private static readonly Option<string[]> Input = CommonOptions.Of<string[]>("--input", "NAME=VALUE",
-        "Corrects an input of your own workflow first. May be repeated.");
+        "Correct an input of your own workflow first. May be repeated.");
 
     public static Command Create()
     {

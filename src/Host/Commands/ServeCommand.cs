@@ -11,12 +11,12 @@ internal static class ServeCommand
     /// <summary>Service managers usually kill a process ten seconds after they asked it to stop.</summary>
     internal static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(8);
     private static readonly Option<string> Urls =
-        CommonOptions.Of("--urls", "URL", "Where to listen; beyond loopback with https only.", _ => "http://127.0.0.1:5080");
+        CommonOptions.Of("--urls", "URL", "The addresses to listen on. All but loopback need https.", _ => "http://127.0.0.1:5080");
     private static readonly Option<FileInfo?> Certificate =
-        CommonOptions.Of<FileInfo?>("--certificate", "FILE", "The certificate for https, with those of its authorities (PEM).");
+        CommonOptions.Of<FileInfo?>("--certificate", "FILE", "The certificate for https, with its chain (PEM).");
     private static readonly Option<FileInfo?> Key = CommonOptions.Of<FileInfo?>("--key", "FILE", "The certificate's private key (PEM).");
     private static readonly Option<bool> InsecureHttp =
-        CommonOptions.Of<bool>("--insecure-http", null, "Listen beyond loopback without TLS; passwords can be read on the way.");
+        CommonOptions.Of<bool>("--insecure-http", null, "Listen beyond loopback without TLS. Passwords then travel unencrypted.");
     private static readonly Option<int?> AutoscalerPort = CommonOptions.Of<int?>("--autoscaler-port", "PORT",
         "Serve the autoscalers of clusters on this port, with TLS. Their spec's addOns.autoscaler names it.");
 

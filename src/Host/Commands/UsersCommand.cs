@@ -12,7 +12,7 @@ internal static class UsersCommand
     private static readonly Option<bool> RevokeKeys =
         CommonOptions.Of<bool>("--revoke-keys", null, "Also remove the API keys that the user has created.");
 
-    public static Command Users() => new Command("users", "Who may log in: list, add, limit, password, remove.")
+    public static Command Users() => new Command("users", "The users who may log in: list, add, limit, password, remove.")
     {
         new Command("add", "Add a user; the password is read from standard input.") { Name, CommonOptions.Server, Role, Cluster }
             .Asking(AddAsync),

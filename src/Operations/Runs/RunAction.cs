@@ -17,10 +17,10 @@ internal sealed record RunAction(string Name, string Label, string Summary, Func
     public string Verb => Variant?.Command ?? Name;
 
     public static RunAction Retry { get; } =
-        new("retry", "Retry", "Tries the steps of open incidents again, with a fresh deadline.", run => run.Incidents > 0);
+        new("retry", "Retry", "Retry the failed steps, with a new deadline.", run => run.Incidents > 0);
 
     public static RunAction RetryLatest { get; } = new(
-        "retry-latest", "Retry with latest version", "Continues with the published version of the workflow. Finished steps stay done.",
+        "retry-latest", "Retry with latest version", "Continue with the published version of the workflow. Finished steps stay done.",
         run => run.Incidents > 0)
     {
         Variant = ("retry", "--latest"),
@@ -29,7 +29,7 @@ internal sealed record RunAction(string Name, string Label, string Summary, Func
     };
 
     public static RunAction ForceCancel { get; } = new(
-        "force-cancel", "Cancel without clean-up", "Ends the run without the clean-ups of its 'Always' steps.",
+        "force-cancel", "Cancel without clean-up", "End the run without the clean-ups of its 'Always' steps.",
         run => !run.IsOver)
     {
         Variant = ("cancel", "--force"),
@@ -38,20 +38,20 @@ internal sealed record RunAction(string Name, string Label, string Summary, Func
 
     /// <summary>The run is over, so the runtime has no part in it.</summary>
     public static RunAction Dismiss { get; } = new(
-        "dismiss", "Dismiss", "Stops asking for attention for a cluster's failed or cancelled run.",
+        "dismiss", "Dismiss", "Dismiss the reminder of a cluster's failed or cancelled run.",
         run => run is { Status: "failed" or "cancelled", Cluster: not null, SkippedBecause: null });
 
     public static IReadOnlyList<RunAction> All { get; } =
     [
         RetryLatest,
         Retry,
-        new("retry-alike", "Retry all with this cause", "Tries the steps of all open incidents with the same cause again, in every run.",
+        new("retry-alike", "Retry all with this cause", "Retry the steps that failed with the same cause, in every run.",
             run => run.Incidents > 0) { IncludesAlike = true },
-        new("skip", "Skip", "Lets the steps of open incidents count as done.", run => run.Incidents > 0),
-        new("pause", "Pause", "Starts no further step; what runs now ends first.", run => !run.IsOver && !run.IsPaused),
-        new("resume", "Resume", "Continues after a pause.", run => run.IsPaused),
+        new("skip", "Skip", "Skip the failed steps, and continue the run.", run => run.Incidents > 0),
+        new("pause", "Pause", "Pause the run after its current steps.", run => !run.IsOver && !run.IsPaused),
+        new("resume", "Resume", "Continue a paused run.", run => run.IsPaused),
         new("cancel", "Cancel",
-            "Ends the run and its child runs after their clean-ups, and releases its locks. A restore first reaches a safe point.",
+            "End the run and its child runs after their clean-ups, and release its locks. A restore first reaches a safe point.",
             run => !run.IsOver),
         ForceCancel,
         Dismiss,

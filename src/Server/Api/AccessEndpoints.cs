@@ -23,7 +23,7 @@ internal static class AccessEndpoints
     }
 
     private static async Task<IResult> ReadAuditAsync(
-        HttpRequest request, NamedAudit log, [Description("Only what concerned this cluster.")] string? cluster,
+        HttpRequest request, NamedAudit log, [Description("Only the entries of this cluster.")] string? cluster,
         [Description("How many of the newest to leave out.")] string? skip,
         [Description("How many at most, 1 to 1000; 100 if unset.")] string? take) =>
         Results.Ok(await log.ReadAsync(request.Text("cluster"), request.Number("skip") ?? 0,

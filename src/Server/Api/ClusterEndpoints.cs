@@ -303,7 +303,7 @@ internal static class ClusterEndpoints
 
     private static Task<IResult> KubeconfigAsync(
         string name, HttpContext context, ClusterKubeconfig kubeconfig,
-        [Description("Whom the certificate names; you, if unset.")] string? person,
+        [Description("The user name in the certificate (default: your own).")] string? person,
         [Description("For how many days it is valid, 1 to 365; 1 if unset.")] string? days, CancellationToken cancellationToken)
     {
         context.Response.Headers.CacheControl = "no-store";
@@ -345,7 +345,7 @@ internal sealed record FetchRequest(
     [property: Description("The backup's id; the latest if unset.")] string? Backup = null);
 
 internal record PlanRequest(
-    [property: Description("The cluster's spec, as an object or as YAML in a text; the one known, or the "
+    [property: Description("The cluster's spec, as an object or as YAML in a string; the stored spec, or the "
         + "defaults, if unset.")] JsonNode? Spec = null,
     [property: Description("Whether versions and images that the spec does not name become those of this release.")]
     bool AdoptDefaults = false,

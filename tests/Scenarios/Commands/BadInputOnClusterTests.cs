@@ -43,7 +43,7 @@ public sealed class BadInputOnClusterTests
         await RefusedAsync(stage, "only adds", "worker-add", "demo", "--workers", "1");
         await RefusedAsync(stage, "workers", "worker-add", "demo", "--workers", "0");
         await RefusedAsync(stage, "masterplan worker-add demo --workers 3", "worker-remove", "demo", "--workers", "3");
-        await RefusedAsync(stage, "workers: There cannot be -1", "worker-remove", "demo", "--workers", "-1");
+        await RefusedAsync(stage, "workers: -1 is not a valid number", "worker-remove", "demo", "--workers", "-1");
         await RefusedAsync(stage, "'demo-master-1' is no worker", "worker-remove", "demo", "--node", "demo-master-1");
         await RefusedAsync(stage, "kubernetes.apiPort", "bootstrap", "demo", "--spec", stage.Spec(1, 2, "kubernetes: { apiPort: 7443 }"));
         await RefusedAsync(stage, "masterplan upgrade demo", "bootstrap", "demo", "--spec", stage.Spec(1, 2, "kubernetes: { version: v1.37.1 }"));

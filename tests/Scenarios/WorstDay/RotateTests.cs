@@ -20,7 +20,7 @@ public sealed class RotateTests
         var master = await stage.MachineAsync("demo-master-1");
         var (frontProxy, before) = (master.Disk.ReadText($"{Pki}/front-proxy-ca.crt")!.Trim(), await KeysAsync(stage));
         var oldSsh = master.Disk.ReadText("/home/core/.ssh/authorized_keys.d/ignition")!;
-        (await stage.RefuseAsync("rotate demo --complete")).ShouldContain("No rotation waits");
+        (await stage.RefuseAsync("rotate demo --complete")).ShouldContain("no rotation to complete");
 
         await stage.SucceedAsPlannedAsync("rotate demo");
 

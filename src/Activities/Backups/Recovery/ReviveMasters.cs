@@ -19,7 +19,7 @@ public sealed class ReviveMasters : CloudActivity, IPreviewed
     [Output(DisplayName = "Lost", Description = "The masters that need a new machine, or have one that has not joined.")]
     public Output<ICollection<string>> Lost { get; set; } = default!;
 
-    [Output(DisplayName = "Dead", Description = "Those of the lost masters whose machines exist and do not answer.")]
+    [Output(DisplayName = "Dead", Description = "The lost masters whose machines exist but do not answer.")]
     public Output<ICollection<string>> Dead { get; set; } = default!;
 
     [Output(DisplayName = "Survivors", Description = "The masters that have etcd's data.")]

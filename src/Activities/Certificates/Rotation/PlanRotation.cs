@@ -56,7 +56,7 @@ public sealed class PlanRotation : ClusterActivity, IPreviewed
     private static IEnumerable<ConfigurationFault> Faults(string cluster, bool completes, KeyRotation? open)
     {
         if (completes && open is not ({ IssuedAt: not null } or { Stage: > RotationStage.Issue }))
-            yield return new("complete", $"No rotation waits for its completion. Run `masterplan rotate {cluster}` to its end first.");
+            yield return new("complete", $"There is no rotation to complete. Let `masterplan rotate {cluster}` finish first.");
         if (!completes && open?.Stage > RotationStage.Issue)
             yield return new("complete", $"The completion of a rotation has begun. Run `masterplan rotate {cluster} --complete`.");
     }

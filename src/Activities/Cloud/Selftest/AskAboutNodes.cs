@@ -10,7 +10,7 @@ using Masterplan.Activities.Steps;
 namespace Masterplan.Activities.Selftest;
 
 [Activity("Masterplan", "Self-test",
-    "Tries what the documentation of Exoscale and Flatcar leaves open about nodes, addresses and buckets. "
+    "Tests the undocumented behaviour of Exoscale and Flatcar regarding nodes, addresses and buckets. "
     + "The answers go into the report.",
     DisplayName = "Ask about nodes")]
 public sealed class AskAboutNodes : SelftestStep

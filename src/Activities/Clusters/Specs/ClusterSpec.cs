@@ -39,7 +39,7 @@ public sealed record ClusterSpec
     [Description("Who may reach the nodes and the API server.")]
     public AccessSpec Access { get; init; } = new();
 
-    [Description("What is installed on top.")]
+    [Description("The add-ons to install.")]
     public AddOnsSpec AddOns { get; init; } = new();
 
     [Description("Your own Kubernetes objects. Each bootstrap applies them after the add-ons.")]
@@ -179,7 +179,7 @@ public sealed record EtcdSpec
 
 public sealed record NetworkSpec
 {
-    [Description("What connects the pods: flannel or cilium. It cannot be changed for existing clusters.")]
+    [Description("The network plugin: flannel or cilium. It cannot be changed for existing clusters.")]
     [OnChange(ChangeEffect.Fixed, ChangedBy.Operator)]
     public string Plugin { get; init; } = "flannel";
 

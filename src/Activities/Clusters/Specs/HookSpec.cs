@@ -78,7 +78,7 @@ internal static class HookRules
     private static IEnumerable<ConfigurationFault> Of(HookSpec hook, ClusterSpec spec)
     {
         if (!HookPhase.Both.Any(hook.Has))
-            yield return new("before", "Name a workflow in before, in after, or in both.");
+            yield return new("before", "A hook needs a workflow. Set the field 'before', the field 'after', or both.");
         if (hook.Role is not ("worker" or "master" or "any"))
             yield return new("role", $"'{hook.Role}' is not worker, master or any.");
         if (hook.DeadlineMinutes is < 1 or > 1440)

@@ -21,7 +21,7 @@ public sealed record KubernetesSpec
     public int AutoUpgradeAfterDays { get; init; } = 7;
 
     [Description("Another cluster of this host, such as staging. "
-        + "A patch is then due only when that cluster has run it in good health for autoUpgradeAfterDays.")]
+        + "A patch is then due only when that cluster has been healthy on it for autoUpgradeAfterDays.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
     public string AutoUpgradeFollows { get; init; } = "";
 

@@ -27,7 +27,7 @@ public sealed record MaintenanceSpec
     [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
     public int MaxSurge { get; init; }
 
-    [Description("Whether a drain first adds a replica to a Deployment that would otherwise have a gap, or whose budget allows no "
+    [Description("Whether a drain first adds a replica to a Deployment that would otherwise have downtime, or whose budget allows no "
         + "eviction. Clusters of earlier releases have it switched off.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
     public bool ExtraReplicas { get; init; } = true;

@@ -2,7 +2,7 @@ using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Notifications;
 
-[Activity("Masterplan", "Notifications", "Sends the stored notifications. Those that a channel does not take stay for the next run.",
+[Activity("Masterplan", "Notifications", "Sends the stored notifications. Undelivered ones are kept for the next run.",
     DisplayName = "Send notifications")]
 public sealed class SendNotifications : DurableActivity
 {

@@ -6,7 +6,7 @@ using Masterplan.Activities.Steps;
 namespace Masterplan.Activities.Repair;
 
 [Activity("Masterplan", "Repair",
-    "Chooses the worker that has been NotReady longest, unless the brake, the daily limit or another run prevents its repair.",
+    "Chooses the worker that has been NotReady longest, unless repair.maxUnhealthyPercent, repair.perDay or another run prevents it.",
     DisplayName = "Choose worker to repair")]
 public sealed class ChooseWorkerToRepair : ClusterActivity
 {

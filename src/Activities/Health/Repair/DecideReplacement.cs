@@ -6,7 +6,8 @@ using Masterplan.Activities.Steps;
 namespace Masterplan.Activities.Repair;
 
 [Activity("Masterplan", "Repair",
-    "Decides whether a worker is replaced. It is not if it is Ready, in a freeze, under the brake, or while no other worker is Ready.",
+    "Decides whether to replace a worker that is not Ready. "
+        + "A freeze prevents that, and so do too many unhealthy workers (repair.maxUnhealthyPercent) or the lack of a Ready one.",
     DisplayName = "Decide replacement")]
 public sealed class DecideReplacement : NodeActivity
 {

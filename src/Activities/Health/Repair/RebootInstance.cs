@@ -10,7 +10,8 @@ using Masterplan.Exoscale.Instances;
 namespace Masterplan.Activities.Repair;
 
 [Activity("Masterplan", "Repair",
-    "Reboots a worker that is not Ready through the cloud, or starts it if it is stopped. A freeze and the brake prevent a reboot.",
+    "Reboots a worker that is not Ready through the cloud, or starts it if it is stopped. "
+        + "A freeze prevents a reboot, and so do too many unhealthy workers (repair.maxUnhealthyPercent).",
     DisplayName = "Reboot instance")]
 [Needs(Need.Worker)]
 public sealed class RebootInstance : CloudNodeActivity, IPreviewed

@@ -10,7 +10,7 @@ namespace Masterplan.Activities.Lifecycle;
 
 [Activity("Masterplan", "Clusters",
     "Finds the next node that needs a reboot and whose window is open long enough. "
-    + "Skips and reports nodes that are away, or whose update has failed on another node.",
+    + "Skips and reports nodes that are down, or whose update has failed on another node.",
     DisplayName = "Next node to reboot")]
 public sealed class NextNodeToReboot : ClusterActivity, IPreviewed
 {

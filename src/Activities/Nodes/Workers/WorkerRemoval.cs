@@ -56,7 +56,7 @@ public static class WorkerRemoval
         var fault = workers switch
         {
             null => "It is missing or not a whole number. Enter the total number, or name the workers to remove.",
-            < 0 => $"There cannot be {workers}. Enter the total number, 0 or more.",
+            < 0 => $"{workers} is not a valid number of workers. Enter the total number, 0 or more.",
             _ when workers > held.Count => $"The cluster has {held.Count}; this command only removes. "
                 + $"Run `masterplan worker-add {plan.Name} {option}--workers {workers}` to have {workers}.",
             _ => null,

@@ -13,7 +13,7 @@ public sealed class AcquireDisruptionLock : ClusterActivity, IUnplanned, ISafegu
     internal const string PurposeKey = "LockPurpose";
 
     [Required]
-    [Input(DisplayName = "Purpose", Description = "What the lock is held for, shown to those who wait.")]
+    [Input(DisplayName = "Purpose", Description = "The reason for the lock. Waiting runs show it.")]
     public Input<string> Purpose { get; set; } = default!;
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)

@@ -8,7 +8,7 @@ using Masterplan.Activities.Steps;
 namespace Masterplan.Activities.Gates;
 
 [Activity("Masterplan", "Health",
-    "Chooses a sound worker whose units, static pods or programs change, so that it can pass the gate before the others change.",
+    "Chooses a healthy worker whose units, static pods or programs change, so that it can pass the gate before the others change.",
     DisplayName = "Choose first worker")]
 public sealed class ChooseFirstWorker : ClusterActivity, IPreviewed
 {

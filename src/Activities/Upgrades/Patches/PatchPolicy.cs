@@ -39,7 +39,7 @@ public sealed class PatchPolicy(ClusterSpec spec, KubernetesVersion current, Pat
         if (leader.Length == 0 || Led.Any(release => release.Version == version && release.At.AddDays(days) <= now))
             return null;
 
-        return Followed?.Problem ?? Followed?.Waiting ?? $"The leader '{leader}' has not run {version} in good health for long enough.";
+        return Followed?.Problem ?? Followed?.Waiting ?? $"The leader '{leader}' has not been healthy on {version} for long enough.";
     }
 
     /// <summary>Whether it is a higher version of the cluster's minor version.</summary>

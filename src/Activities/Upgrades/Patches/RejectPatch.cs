@@ -10,7 +10,7 @@ namespace Masterplan.Activities.Patches;
 
 [Activity("Masterplan", "Patches",
     "Records that a patch has failed, and notifies the channels. "
-        + "If anything speaks against the version itself, it is not tried again.",
+        + "If the version itself may be at fault, it is not tried again.",
     DisplayName = "Reject patch")]
 public sealed class RejectPatch : PatchActivity, IPreviewed
 {

@@ -15,7 +15,7 @@ internal sealed class BackupOperation : Operation
 
     public override string Command => "backup";
 
-    public override string Summary => "Take a backup of what a cluster stores, or list its backups.";
+    public override string Summary => "Back up a cluster, or list, verify and compare its backups.";
 
     public override string Label => "Back up";
 

@@ -17,7 +17,7 @@ internal sealed class CompactionOperation : Operation
 
     public override string Command => "compact";
 
-    public override string Summary => "Return the unused space of etcd, and let a full etcd accept changes again.";
+    public override string Summary => "Free the unused space of etcd, and let a full etcd accept changes again.";
 
     public override string Label => "Compact etcd";
 

@@ -29,7 +29,7 @@ internal sealed class RestoreOperation : Operation
 
     public static OperationInput Backup { get; } =
         new("Backup", InputKind.Text,
-            "The backup's id, as `backup NAME --list` shows it (default: the newest that no restore took).")
+            "The backup's id from `backup NAME --list` (default: the newest, not counting the safety backups of restores).")
         {
             ValueName = "ID",
             IsRequired = true,

@@ -18,7 +18,7 @@ internal sealed class UndeleteOperation : Operation
     private const string Pick = "pick";
     private const int MostOffers = 100;
 
-    public static OperationInput Namespace { get; } = new("Namespace", InputKind.Text, "The namespace whose missing objects return.")
+    public static OperationInput Namespace { get; } = new("Namespace", InputKind.Text, "The namespace whose missing objects are restored.")
     {
         ValueName = "NAME",
         Label = "Namespace",

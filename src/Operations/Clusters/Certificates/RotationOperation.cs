@@ -32,7 +32,7 @@ internal sealed class RotationOperation : Operation
     public override string Command => "rotate";
 
     public override string Summary =>
-        "Replace all authorities and keys. The old ones work until you complete the rotation.";
+        "Replace all CAs and keys. The old ones work until you complete the rotation.";
 
     public override string Label => "Rotate all keys";
 

@@ -13,7 +13,7 @@ namespace Masterplan.Operations.Clusters.Masters;
 internal sealed class MasterRemoveOperation : Operation
 {
     public static OperationInput Masters { get; } =
-        new("Masters", InputKind.Number, "The number of masters that stay: 1 or 3. Those with the highest numbers go.")
+        new("Masters", InputKind.Number, "The number of masters to keep: 1 or 3. The masters with the highest numbers are removed.")
         {
             ValueName = "N",
             IsRequired = true,

@@ -19,7 +19,7 @@ internal sealed class RecoveryOperation : Operation
 
     public override string Command => "recover";
 
-    public override string Summary => "Bring back lost masters or a lost quorum, in the way that loses least.";
+    public override string Summary => "Recover lost masters or a lost quorum, with the least possible loss of data.";
 
     public override string Label => "Recover";
 

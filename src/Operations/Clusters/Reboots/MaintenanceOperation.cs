@@ -35,7 +35,7 @@ internal sealed class MaintenanceOperation : Operation
     public override string Command => "maintenance";
 
     public override string Summary =>
-        "Reboot the nodes that wait for it, one at a time, inside the maintenance windows.";
+        "Reboot the nodes that need a reboot, one at a time, inside the maintenance windows.";
 
     public override string Label => "Maintenance now";
 

@@ -22,7 +22,7 @@ internal sealed class TeardownOperation : Operation
     public static OperationInput DeleteVolumes { get; } = new(
         "DeleteVolumes",
         InputKind.Flag,
-        "Delete the volumes and snapshots too, with their data. Without it they stay, and are named.")
+        "Delete the volumes and snapshots too, with their data. Otherwise they are kept, and listed.")
     {
         IsLater = true,
         Label = "Delete the volumes and snapshots too, with their data",
@@ -34,7 +34,7 @@ internal sealed class TeardownOperation : Operation
     public override string Command => "teardown";
 
     public override string Summary =>
-        "Delete everything that a cluster holds, and prove that nothing is left.";
+        "Delete a cluster with its cloud resources, and verify that nothing is left.";
 
     public override string Label => "Tear down";
 

@@ -24,7 +24,7 @@ internal sealed class RollbackOperation : Operation
 
     public override string Command => "rollback";
 
-    public override string Summary => "Take an upgrade back, without losing data.";
+    public override string Summary => "Roll back an upgrade without losing data.";
 
     public override string Label => "Roll back";
 

@@ -30,7 +30,7 @@ internal sealed class UpgradeOperation : Operation
         };
 
     public static OperationInput Soak { get; } =
-        new("Soak", InputKind.Text, "Upgrade only the control plane, and keep the way back open for this time, as 2d or 1h30m.")
+        new("Soak", InputKind.Text, "Upgrade only the control plane, and allow a rollback for this time, as 2d or 1h30m.")
         {
             ValueName = "TIME",
             IsLater = true,

@@ -15,7 +15,7 @@ namespace Masterplan.Operations.Clusters.Workers;
 internal sealed class WorkerAddOperation : Operation
 {
     public static OperationInput Workers { get; } =
-        new("Workers", InputKind.Number, "The total number of workers; never fewer than there are.")
+        new("Workers", InputKind.Number, "The new total number of workers, at least the current number.")
         {
             ValueName = "N",
             IsRequired = true,
@@ -71,7 +71,7 @@ internal sealed class WorkerAddOperation : Operation
         if (workers < 1)
         {
             throw new ConfigurationException($"The workers of cluster '{scope.Cluster}'", Workers.Path,
-                $"There cannot be {workers}. Enter the total number, 1 or more.");
+                $"{workers} is too few. Enter the total number of workers, 1 or more.");
         }
 
         await scope.KnownAsync();

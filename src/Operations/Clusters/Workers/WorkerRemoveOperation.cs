@@ -17,7 +17,7 @@ internal sealed class WorkerRemoveOperation : Operation
     public static OperationInput Workers { get; } = new(
         "Workers",
         InputKind.Number,
-        "The total number of workers; never more than there are. Those with the highest numbers go.")
+        "The new total number of workers. The workers with the highest numbers are removed.")
     {
         ValueName = "N",
     };
@@ -38,7 +38,7 @@ internal sealed class WorkerRemoveOperation : Operation
 
     public override string Command => Id;
 
-    public override string Summary => "Remove workers down to a total number, or certain ones.";
+    public override string Summary => "Remove workers by name, or down to a total number.";
 
     public override string Label => "Remove worker";
 

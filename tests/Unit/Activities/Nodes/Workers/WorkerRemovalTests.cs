@@ -47,7 +47,7 @@ public sealed class WorkerRemovalTests
 
     [Theory]
     [InlineData(null, "It is missing or not a whole number. Enter the total number, or name the workers to remove.")]
-    [InlineData(-1, "There cannot be -1. Enter the total number, 0 or more.")]
+    [InlineData(-1, "-1 is not a valid number of workers. Enter the total number, 0 or more.")]
     [InlineData(12, "The cluster has 11; this command only removes. Run `masterplan worker-add demo --workers 12` to have 12.")]
     public void A_total_that_is_missing_negative_or_more_than_there_are_is_refused(int? workers, string fault) =>
         Should.Throw<ConfigurationException>(() => WorkerRemoval.Surplus(Plan, workers)).Faults.ShouldBe([new("workers", fault)]);

@@ -84,7 +84,7 @@ public sealed class ClusterRequestsTests : IAsyncLifetime
 
     [Theory]
     [InlineData("4", "worker-add demo --workers 4")]
-    [InlineData("-1", "There cannot be -1")]
+    [InlineData("-1", "-1 is not a valid number")]
     [InlineData("null", "missing or not a whole number")]
     public async Task A_total_to_which_workers_cannot_be_brought_down_is_refused_under_its_path(string workers, string why)
     {
