@@ -64,7 +64,7 @@ public sealed class FaultPlan
     private static bool IsAimed(string name) => name.Split('@') is [FaultNames.EtcdFull, [_, ..]];
 }
 
-/// <summary>docs/trial-runs.md describes each fault.</summary>
+/// <summary>docs/reference/simulation.md describes each fault.</summary>
 public static class FaultNames
 {
     public const string Api5xx = "api-5xx";

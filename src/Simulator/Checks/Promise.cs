@@ -1,17 +1,17 @@
 namespace Masterplan.Simulator.Checks;
 
-/// <summary>docs/reference/simulation.md states each one with its times.</summary>
+/// <summary>An invariant. contributing/simulator.md has the exact conditions of each.</summary>
 internal sealed record Promise(string Id, string Text)
 {
-    public static Promise Quorum { get; } = new("quorum", "No action of Masterplan costs a quorum.");
+    public static Promise Quorum { get; } = new("quorum", "Masterplan never causes etcd to lose its quorum.");
 
     public static Promise Leader { get; } = new("leader", "etcd's leader hands over before Masterplan stops it.");
 
     public static Promise ApiServer { get; } =
-        new("api-server", "No action of Masterplan costs the last API server.");
+        new("api-server", "Masterplan never stops the last of several API servers.");
 
     public static Promise Nodes { get; } =
-        new("nodes", "Masterplan takes no more nodes away than the spec allows.");
+        new("nodes", "Masterplan disrupts no more nodes at once than the spec allows.");
 
     public static Promise Workloads { get; } =
         new("workloads", "Workloads stay available, and their disruption budgets hold.");
@@ -20,20 +20,20 @@ internal sealed record Promise(string Id, string Text)
         new("requests", "Requests through ingress and Services fail only where a plan has announced it.");
 
     public static Promise Encryption { get; } =
-        new("encryption", "With WireGuard, no pod's packet leaves in plain text, and no change of it cuts two nodes apart.");
+        new("encryption", "With WireGuard, pod traffic is never sent in plain text, and no change disconnects two nodes.");
 
     public static Promise Lock { get; } =
         new("lock", "No node is disrupted while somebody else holds the lock.");
 
     public static Promise Replica { get; } =
-        new("replica", "No run takes the last working replica while its successor cannot start.");
+        new("replica", "No run evicts the last working replica while its successor cannot start.");
 
     public static Promise Data { get; } =
         new("data", "No acknowledged write or volume is lost, unless an accepted plan named the loss.");
 
-    public static Promise Foreign { get; } = new("foreign", "Nothing foreign is touched.");
+    public static Promise Foreign { get; } = new("foreign", "Other people's resources are never changed.");
 
-    public static Promise Stop { get; } = new("stop", "A no that nothing handles stops its run.");
+    public static Promise Stop { get; } = new("stop", "An unhandled refusal or expired approval stops its run.");
 
     public static Promise Drawing { get; } = new("drawing", "A workflow runs as it is drawn, and within its limits.");
 
@@ -42,13 +42,13 @@ internal sealed record Promise(string Id, string Text)
     public static Promise Secrets { get; } = new("secrets", "No pasted password reaches the stored spec.");
 
     public static Promise Rights { get; } =
-        new("rights", "A key changes only its own clusters, and nothing after its creator has left.");
+        new("rights", "An API key changes only its own clusters, and stops working when it is revoked.");
 
     public static Promise Answer { get; } =
         new("answer", "A repeated request starts nothing, and another request never gets its answer.");
 
     public static Promise Calendar { get; } =
-        new("calendar", "Nothing unattended disrupts in a freeze or outside a window.");
+        new("calendar", "Unattended runs disrupt no node in a freeze or outside a window.");
 
     public static Promise Rejection { get; } = new("rejection", "No node is upgraded after a rejection.");
 
@@ -66,14 +66,14 @@ internal sealed record Promise(string Id, string Text)
     public static Promise Gate { get; } = new("gate", "A bad change stops at its first node.");
 
     public static Promise WayBack { get; } =
-        new("way-back", "A node whose change has begun returns without the cloud and the bucket.");
+        new("way-back", "A node whose change has begun returns to service even if the cloud or the bucket is down.");
 
     public static Promise Once { get; } = new("once", "A user's command runs once on each node.");
 
     public static Promise Hooks { get; } =
-        new("hooks", "Once a turn's first hook has begun, its second follows.");
+        new("hooks", "Once a hook's 'before' workflow has begun, its 'after' workflow follows.");
 
-    public static Promise Care { get; } = new("care", "Every failed node is repaired or notified.");
+    public static Promise Care { get; } = new("care", "Every failed node is repaired or reported.");
 
     public static Promise Outage { get; } = new("outage", "An outage of the server is reported.");
 
@@ -94,7 +94,7 @@ internal sealed record Promise(string Id, string Text)
         new("way-out", "The owner can leave with the cluster's keys, and `forget` touches nothing.");
 
     public static Promise Records { get; } =
-        new("records", "Old records never win: the newest keys and the last good backup always exist.");
+        new("records", "Stale state never overwrites newer state: the newest keys and the last good backup always exist.");
 
     public static Promise Billing { get; } = new("billing", "After the teardown, nothing is billed.");
 }

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Masterplan.Exoscale;
 
 namespace Masterplan.Activities.Steps;
@@ -5,17 +6,34 @@ namespace Masterplan.Activities.Steps;
 /// <summary>Why a step has failed. Incidents store these values, so none may change.</summary>
 internal static class Causes
 {
+    [Description("Exoscale refuses the API key")]
     public const string CloudCredentials = "cloud-credentials";
+
+    [Description("Exoscale fails or does not answer")]
     public const string CloudUnavailable = "cloud-unavailable";
+
+    [Description("etcd is full, and refuses changes")]
     public const string EtcdFull = "etcd-full";
+
+    [Description("another process holds a port of etcd")]
     public const string EtcdPortBusy = "etcd-port-busy";
+
+    [Description("the step may not stop a master while another master, etcd member or API server is down")]
     public const string MasterAway = "master-away";
+
+    [Description("a node lacks the files of a rotation's current stage")]
     public const string MissedStage = "missed-stage";
+
+    [Description("the node still has pods that must be evicted first")]
     public const string NotDrained = "not-drained";
+
+    [Description("a node has no instance")]
     public const string NotLaunched = "not-launched";
+
+    [Description("a node is not registered with Kubernetes")]
     public const string NotRegistered = "not-registered";
 
-    /// <summary>The types of the step and of its fault say all that is known.</summary>
+    [Description("only the message has the cause; `retry-alike` compares messages without their names and numbers")]
     public const string Other = "other";
 
     /// <summary>

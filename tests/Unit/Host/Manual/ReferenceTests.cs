@@ -14,27 +14,41 @@ public sealed partial class ReferenceTests
     private const string End = "<!-- End of the generated part. -->";
 
     [Fact]
-    public void The_commands_are_current() => ShouldBeInPage(CommandReference.Generate(), "reference/commands.md");
+    public void The_commands_are_current() => ShouldBeInPage("reference/commands.md", CommandReference.Generate());
 
     [Fact]
-    public void The_spec_fields_are_current() => ShouldBeInPage(SpecReference.Generate(), "reference/spec.md");
+    public void The_spec_fields_are_current() => ShouldBeInPage("reference/spec.md", SpecReference.Generate());
 
     [Fact]
-    public void The_operations_are_current() => ShouldBeInPage(OperationReference.Generate(), "reference/operations.md");
+    public void The_operations_are_current() => ShouldBeInPage("reference/operations.md", OperationReference.Generate());
 
     [Fact]
-    public void The_conflicts_are_current() => ShouldBeInPage(OperationReference.Conflicts(), "reference/conflicts.md");
+    public void The_conflicts_are_current() => ShouldBeInPage("reference/conflicts.md", OperationReference.Conflicts());
+
+    [Fact]
+    public void The_sizes_are_current() => ShouldBeInPage("reference/sizes.md", SizeReference.Generate());
+
+    [Fact]
+    public void The_safeguards_are_current() =>
+        ShouldBeInPage("reference/safeguards.md", SafeguardReference.Turns(), SafeguardReference.Operations());
+
+    [Fact]
+    public void The_invariants_are_current() => ShouldBeInPage("reference/simulation.md", NameReference.Invariants());
+
+    [Fact]
+    public void The_tables_of_the_command_line_are_current() =>
+        ShouldBeInPage("reference/command-line.md", ConfirmationReference.Generate(), NameReference.Remedies(), NameReference.Incidents());
 
     [Fact]
     public async Task The_activities_are_current()
     {
         await using var server = await TestServer.StartWithCloudAsync();
         var activities = server.Services.GetRequiredService<IActivityRegistry>().Descriptors;
-        ShouldBeInPage(ActivityReference.Generate(activities), "reference/activities.md");
+        ShouldBeInPage("reference/activities.md", ActivityReference.Generate(activities));
     }
 
     [Fact]
-    public void The_outline_of_the_workflows_is_current() => ShouldBeInPage(WorkflowOutline.Generate(), "../workflows/README.md");
+    public void The_outline_of_the_workflows_is_current() => ShouldBeInPage("../workflows/README.md", WorkflowOutline.Generate());
 
     [Fact]
     public void The_page_of_settings_lists_exactly_those_that_exist()
@@ -49,8 +63,15 @@ public sealed partial class ReferenceTests
     [Fact]
     public void Every_fault_of_a_rehearsal_is_listed()
     {
-        var listed = FirstCells("trial-runs.md").SelectMany(cell => cell.Split(", ")).Select(name => name.Trim('`'));
+        var listed = NamesIn("reference/simulation.md", "Faults");
         listed.ShouldBe(FaultNames.All, ignoreOrder: true);
+    }
+
+    [Fact]
+    public void Every_invariant_has_its_exact_conditions()
+    {
+        var listed = NamesIn("../contributing/simulator.md", "Invariants");
+        listed.ShouldBe(NameReference.Promises.Select(promise => promise.Id), ignoreOrder: true);
     }
 
     [Fact]
@@ -67,24 +88,36 @@ public sealed partial class ReferenceTests
         Directory.GetFiles(Repository.PathOf("src"), "*.cs", SearchOption.AllDirectories)
             .Where(path => !path.Contains("/obj/", StringComparison.Ordinal));
 
-    private static IEnumerable<string> FirstCells(string page) =>
-        File.ReadLines(Repository.PathOf("docs", page))
-            .Where(line => line.StartsWith("| `", StringComparison.Ordinal))
-            .Select(line => line.Split('|')[1].Trim());
+    private static IEnumerable<string> FirstCells(string page) => FirstCells(File.ReadLines(Repository.PathOf("docs", page)));
 
-    private static void ShouldBeInPage(Markdown generated, string page) => ShouldBeInPage(generated.ToString(), page);
+    private static IEnumerable<string> FirstCells(IEnumerable<string> lines) =>
+        lines.Where(line => line.StartsWith("| `", StringComparison.Ordinal)).Select(line => line.Split('|')[1].Trim());
 
-    private static void ShouldBeInPage(string generated, string page)
+    private static IEnumerable<string> NamesIn(string page, string heading)
+    {
+        var section = File.ReadLines(Repository.PathOf("docs", page))
+            .SkipWhile(line => line != $"## {heading}")
+            .Skip(1)
+            .TakeWhile(line => !line.StartsWith('#'));
+        return FirstCells(section).SelectMany(cell => cell.Split(", ")).Select(name => name.Trim('`'));
+    }
+
+    private static void ShouldBeInPage(string page, params Markdown[] parts) =>
+        ShouldBeInPage(page, Array.ConvertAll(parts, part => part.ToString()));
+
+    private static void ShouldBeInPage(string page, params string[] parts)
     {
         var path = Repository.PathOf("docs", page);
         var text = File.ReadAllText(path);
-        text.ShouldContain(Begin);
-        var from = text.IndexOf(Begin, StringComparison.Ordinal) + Begin.Length;
-        var to = text.IndexOf(End, from, StringComparison.Ordinal);
+        var pieces = text.Split(Begin);
+        pieces.Length.ShouldBe(parts.Length + 1, $"docs/{page} needs a pair of comments for each generated part.");
+
+        var written = pieces.Skip(1).Select(piece => piece[piece.IndexOf(End, StringComparison.Ordinal)..]);
+        var current = pieces[0] + string.Concat(parts.Zip(written, (part, rest) => Begin + part + rest));
         if (Environment.GetEnvironmentVariable("UPDATE_GOLDEN") == "1")
-            File.WriteAllText(path, text[..from] + generated + text[to..]);
+            File.WriteAllText(path, current);
         else
-            text[from..to].ShouldBe(generated, $"docs/{page} is out of date. Run this test with UPDATE_GOLDEN=1.");
+            text.ShouldBe(current, $"docs/{page} is out of date. Run this test with UPDATE_GOLDEN=1.");
     }
 
     [GeneratedRegex(@"\b(MASTERPLAN|EXOSCALE|EXO|XDG|OTEL)(_[A-Z]+)+\b")]
