@@ -28,9 +28,18 @@ internal static class ManualEndpoints
         app.MapGet(ManualFiles.Root + "/{**page}", (HttpRequest request) => Show(request.Path.Value!)).AllowAnonymous();
     }
 
-    private static IResult Show(string path) => Files.Value.Find(path) is { } page
-        ? Answer(new(Files.Value.Contents.Groups) { Page = page })
-        : Answer(new(Files.Value.Contents.Groups) { Notice = "The manual has no page at this address." }, StatusCodes.Status404NotFound);
+    private static IResult Show(string path)
+    {
+        // Not permanent: browsers would remember that, and a later release may use the address again.
+        if (Files.Value.RedirectOf(path) is { } target)
+            return Results.Redirect(target);
+
+        var view = new ManualView(Files.Value.Contents.Groups) { Page = Files.Value.Find(path) };
+        if (view.Page is null)
+            return Answer(view with { Notice = "The manual has no page at this address." }, StatusCodes.Status404NotFound);
+
+        return Answer(view);
+    }
 
     private static IResult Search(string query)
     {

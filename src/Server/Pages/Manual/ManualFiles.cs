@@ -6,8 +6,10 @@ internal sealed class ManualFiles
     public const string Root = "/docs";
 
     private const string Folder = "docs/";
+    private const string ContributorsFolder = "contributing/";
     private const string ContentsFile = $"{Folder}README.md";
     private const string KeywordsFile = $"{Folder}keywords.txt";
+    private const string RedirectsFile = $"{Folder}redirects.txt";
 
     private static readonly Dictionary<string, string> Others = new(StringComparer.Ordinal)
     {
@@ -20,18 +22,20 @@ internal sealed class ManualFiles
     };
 
     private readonly Dictionary<string, ManualPage> _pages;
+    private readonly Dictionary<string, string> _redirects;
 
     public ManualFiles(string directory)
     {
-        _pages = Directory.EnumerateFiles(Path.Combine(directory, Folder), "*.md", SearchOption.AllDirectories)
+        string[] folders = [Folder, ContributorsFolder];
+        _redirects = ReadList(directory, RedirectsFile).ToDictionary(line => line.Path, line => $"{Root}/{line.Value}");
+        _pages = folders
+            .SelectMany(folder => Directory.EnumerateFiles(Path.Combine(directory, folder), "*.md", SearchOption.AllDirectories))
             .Select(path => Path.GetRelativePath(directory, path))
             .Union(Others.Keys)
+            .Where(file => RedirectOf(file) is null) // An update in place leaves the files of moved pages behind.
             .Select(file => ManualPage.Read(file, File.ReadAllText(Path.Combine(directory, file))))
             .ToDictionary(page => page.Path, StringComparer.Ordinal);
-        Keywords = File.ReadLines(Path.Combine(directory, KeywordsFile))
-            .Where(line => !line.StartsWith('#'))
-            .Select(line => line.Split(':', 2))
-            .ToLookup(parts => $"{Root}/{parts[0]}", parts => parts[^1]);
+        Keywords = ReadList(directory, KeywordsFile).ToLookup(line => line.Path, line => line.Value);
 
         var searched = _pages.Values.Where(page => page.File.StartsWith(Folder, StringComparison.Ordinal) && page != Contents);
         Search = new(searched, Contents, Keywords);
@@ -51,7 +55,8 @@ internal sealed class ManualFiles
         if (Others.TryGetValue(file, out var path))
             return path;
 
-        return file.EndsWith(".md", StringComparison.Ordinal) ? $"/{file[..^".md".Length]}" : $"/{file}";
+        var name = file.EndsWith(".md", StringComparison.Ordinal) ? file[..^".md".Length] : file;
+        return file.StartsWith(ContributorsFolder, StringComparison.Ordinal) ? $"{Root}/{name}" : $"/{name}";
     }
 
     /// <summary>The server's address for a link in this file.</summary>
@@ -65,4 +70,14 @@ internal sealed class ManualFiles
     }
 
     public ManualPage? Find(string path) => _pages.GetValueOrDefault(PathOf(path.Trim('/')));
+
+    /// <summary>The new address of a page that an earlier release had. Null if the page has not moved.</summary>
+    public string? RedirectOf(string path) => _redirects.GetValueOrDefault(PathOf(path.Trim('/')));
+
+    /// <summary>Each line has a page, a colon and a value.</summary>
+    private static IEnumerable<(string Path, string Value)> ReadList(string directory, string file) =>
+        File.ReadLines(Path.Combine(directory, file))
+            .Where(line => !line.StartsWith('#'))
+            .Select(line => line.Split(':', 2, StringSplitOptions.TrimEntries))
+            .Select(parts => ($"{Root}/{parts[0]}", parts[^1]));
 }

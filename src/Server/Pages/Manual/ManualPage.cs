@@ -26,8 +26,14 @@ internal sealed record ManualPage(string File, string Title, string Html, IReadO
         // Comments hold the hidden commands of tests.
         foreach (var comment in document.Descendants<HtmlBlock>().ToList())
             comment.Parent!.Remove(comment);
-        foreach (var link in document.Descendants<LinkInline>())
+        foreach (var link in document.Descendants<LinkInline>().ToList())
+        {
             link.Url = ManualFiles.Resolve(file, link.Url ?? "");
+
+            // The server has no source code, so a link to it becomes plain text.
+            if (link.Url.StartsWith('/') && !link.Url.StartsWith(ManualFiles.Root, StringComparison.Ordinal))
+                link.ReplaceBy(new ContainerInline());
+        }
 
         var parts = Split(document);
         var sections = parts.ConvertAll(part => SectionOf(part.Heading, part.Blocks));

@@ -15,13 +15,16 @@ internal sealed partial class ManualSearch
     /// <summary>BM25's k1 and b.</summary>
     private const double Saturation = 6, LengthEffect = 0.75;
 
+    /// <summary>Questions are full of these words. Many are rare in a manual, so they would outweigh the topic.</summary>
     private static readonly HashSet<string> Fillers =
     [
-        .. "a an and are but can do does for from how i in into is it me my of on or our the to using".Split(' '),
-        .. "we what when where which why with".Split(' '),
+        .. "a an the this that these those some any and but or so if as at by about for from in into of on to with using".Split(' '),
+        .. "i me my we us our you your it its they them their there someone somebody something anyone anything please".Split(' '),
+        .. "am is are was were be been do does did have has had can could should would will want need".Split(' '),
+        .. "how what when where which why s t".Split(' '),
     ];
 
-    private static readonly string[] Endings = "ability ations ation ating able ated ates ate ing ers ies er ed es ly e s y".Split(' ');
+    private static readonly string[] Endings = "ability ations ation ating able ated ates ate ing ers ies ied er ed es ly e s y".Split(' ');
 
     private readonly List<Entry> _entries;
 

@@ -11,44 +11,25 @@ public sealed partial class ManualTests
 {
     private static readonly ManualFiles Files = new(Repository.Root);
 
-    /// <summary>Model-labelled, before the search was written.</summary>
-    private static readonly (string Question, string Page)[] Questions =
-    [
-        ("disaster recovery", "tasks/disaster-recovery"),
-        ("how do I rotate the cluster CA", "tasks/certificates"),
-        ("SSO with Keycloak", "sso"),
-        ("highly available control plane", "tasks/masters"),
-        ("restore etcd from a snapshot", "tasks/disaster-recovery"),
-        ("air-gapped install", "tasks/mirrors"),
-        ("PVC stuck pending", "tasks/volumes"),
-        ("cluster autoscaler", "tasks/worker-pools"),
-        ("let's encrypt certificate for ingress", "tasks/ingress"),
-        ("install a helm chart", "tasks/manifests-and-charts"),
-        ("roll back a failed upgrade", "tasks/rollback"),
-        ("PodDisruptionBudget blocks drain", "tasks/drains"),
-        ("prometheus alert rules", "tasks/monitoring"),
-        ("send alerts to Slack", "tasks/notifications"),
-        ("maintenance window", "tasks/reboots"),
-        ("reverse proxy nginx", "server"),
-        ("give a developer kubectl access", "tasks/kubectl-access"),
-        ("deploy from GitHub Actions", "tasks/webhooks"),
-        ("delete cluster", "tasks/teardown"),
-        ("restrict API server to my office IP", "tasks/firewall"),
-    ];
-
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Fact]
-    public void Search_has_the_right_page_among_its_first_three_for_18_of_20_questions()
+    /// <summary>The questions are model-labelled. Tune the search on the first file only.</summary>
+    [Theory]
+    [InlineData("tuning-questions.txt", 90)]
+    [InlineData("held-out-questions.txt", 85)]
+    public void Search_has_the_right_page_among_its_first_three_for_most_questions(string file, int percent)
     {
+        var questions = LinesOf(file).ConvertAll(line => line.Split(" | "));
         var missed = (
-            from row in Questions
-            let first = Files.Search.Find(row.Question).Take(3).Select(hit => hit.Path.Split('#')[0]).ToList()
-            where !first.Contains($"/docs/{row.Page}")
-            select $"{row.Question}: {string.Join(", ", first)}").ToList();
+            from row in questions
+            let first = Files.Search.Find(row[0]).Take(3).Select(hit => hit.Path.Split('#')[0]).ToList()
+            where !first.Contains($"/docs/{row[1]}")
+            select $"{row[0]}: {string.Join(", ", first)}").ToList();
 
-        TestContext.Current.SendDiagnosticMessage(string.Join('\n', missed.Prepend($"{missed.Count} missed")));
-        missed.Count.ShouldBeLessThanOrEqualTo(2, string.Join('\n', missed));
+        var found = questions.Count - missed.Count;
+        var report = string.Join('\n', missed.Prepend($"{file}: {found} of {questions.Count}"));
+        TestContext.Current.SendDiagnosticMessage(report);
+        (100 * found / questions.Count).ShouldBeGreaterThanOrEqualTo(percent, report);
     }
 
     [Theory]
@@ -90,6 +71,29 @@ public sealed partial class ManualTests
     }
 
     [Fact]
+    public void Link_to_source_code_becomes_plain_text() =>
+        ManualPage.Read("README.md", "See [the `Step`](src/Step.cs) and [limits](docs/limits.md).").Html
+            .ShouldBe("<p>See the <code>Step</code> and <a href=\"/docs/limits\">limits</a>.</p>\n");
+
+    [Fact]
+    public void Every_page_of_an_earlier_release_exists_or_has_a_redirect() =>
+        LinesOf("released-pages.txt").Where(path => !Exists(Files.RedirectOf(path) ?? path)).ShouldBeEmpty();
+
+    [Theory]
+    [InlineData("/docs/trial-runs")]
+    [InlineData("/docs/trial-runs.md")]
+    public async Task Server_redirects_a_moved_page_without_a_login(string path)
+    {
+        await using var server = await TestServer.StartAsync();
+        using var http = new HttpClient { BaseAddress = server.Address };
+
+        using var answer = await http.GetAsync(path, Token);
+
+        answer.StatusCode.ShouldBe(HttpStatusCode.OK);
+        answer.RequestMessage!.RequestUri!.AbsolutePath.ShouldBe("/docs/tasks/simulate");
+    }
+
+    [Fact]
     public void Every_form_and_finding_has_its_page()
     {
         Operation.All.Select(operation => operation.Id).Except(ManualTopics.Operations.Keys).ShouldBeEmpty();
@@ -107,6 +111,7 @@ public sealed partial class ManualTests
             ("/docs/tasks/upgrade", HttpStatusCode.OK, "<h2 id=\"check-first\">"),
             ("/docs/tasks/upgrade.md", HttpStatusCode.OK, "<h2 id=\"check-first\">"),
             ("/docs/changelog", HttpStatusCode.OK, "href=\"/docs/updating\""),
+            ("/docs/contributing/simulator", HttpStatusCode.OK, "<h2 id=\"the-sweep\">"),
             ("/docs/images/cluster.png", HttpStatusCode.OK, "PNG"),
             ("/docs/hello.yaml", HttpStatusCode.OK, "kind: Deployment"),
             ("/docs/..%2Fmasterplan.dll", HttpStatusCode.NotFound, "no page at this address"),
@@ -124,6 +129,9 @@ public sealed partial class ManualTests
             (await answer.Content.ReadAsStringAsync(Token)).ShouldContain(text, Case.Sensitive, path);
         }
     }
+
+    private static List<string> LinesOf(string file) =>
+        [.. File.ReadLines(Repository.PathOf("tests", "Unit", "Host", "Server", "Pages", "Manual", file)).Where(line => line[0] != '#')];
 
     private static bool Exists(string link)
     {
