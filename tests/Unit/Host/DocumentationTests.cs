@@ -10,6 +10,7 @@ public sealed partial class DocumentationTests
 {
     private const int LongestReadme = 120;
     private const int LongestParagraph = 6;
+    private const int MostHandWrittenWords = 73_000;
     private static readonly System.CommandLine.RootCommand Root = RootCommandFactory.Create();
 
     public static TheoryData<string> Pages => [.. PackedPages()];
@@ -17,17 +18,38 @@ public sealed partial class DocumentationTests
     [Fact]
     public void The_readme_is_short() => File.ReadAllLines(Repository.PathOf("README.md")).Length.ShouldBeLessThanOrEqualTo(LongestReadme);
 
+    /// <summary>Counts as `wc -w` does, with examples and the bars of tables. To add a page, shorten another.</summary>
+    [Fact]
+    public void The_hand_written_manual_stays_within_its_budget_of_words()
+    {
+        // This page is generated as a whole, so it has no comments that mark a part.
+        var pages = ManualPages().Append("README.md").Except(["docs/reference/node-programs.md"]);
+        var handWritten = pages.Select(page => GeneratedParts().Replace(Text(page), ""));
+
+        var words = handWritten.Sum(text => text.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Length);
+
+        words.ShouldBeLessThanOrEqualTo(MostHandWrittenWords);
+    }
+
     /// <summary>Other tests run the task pages.</summary>
     [Fact]
     public void The_output_in_the_readme_is_that_of_task_pages()
     {
-        var tested = WithoutIds(Text("docs/tasks/http-api.md") + Text("docs/tasks/schedules.md"));
+        var tested = WithoutIds(Text("docs/tasks/retries.md") + Text("docs/tasks/http-api.md") + Text("docs/tasks/schedules.md"));
         var shown = Text("README.md").Split("```console").Skip(1).SelectMany(block => block.Split("```")[0].Split('\n', '…')).ToList();
 
         shown.ShouldNotBeEmpty();
         shown.Select(WithoutIds).Where(piece => !tested.Contains(piece)).ShouldBeEmpty();
 
         static string WithoutIds(string text) => string.Concat(text.Where(letter => !char.IsAsciiHexDigitLower(letter)));
+    }
+
+    [Fact]
+    public void The_json_in_the_readme_is_that_of_a_shipped_workflow()
+    {
+        var shown = Text("README.md").Split("```json\n")[1].Split("```")[0].Split('\n').Select(line => line.Trim(' ', ','));
+
+        shown.ShouldAllBe(line => Text("workflows/upgrades/node-upgrade.json").Contains(line));
     }
 
     [Fact]
@@ -54,7 +76,7 @@ public sealed partial class DocumentationTests
             var target = parts[0].Length == 0 ? Repository.PathOf(page) : Path.GetFullPath(Path.Combine(folder, parts[0]));
             Path.Exists(target).ShouldBeTrue($"{page}: {link}");
             if (parts.Length > 1)
-                Headings().Matches(File.ReadAllText(target)).Select(heading => Anchor(heading.Groups[1].Value)).ShouldContain(parts[1], $"{page}: {link}");
+                Headings().Matches(File.ReadAllText(target)).Select(heading => Anchor(Links().Replace(heading.Groups[1].Value, ""))).ShouldContain(parts[1], $"{page}: {link}");
         }
     }
 
@@ -114,10 +136,12 @@ public sealed partial class DocumentationTests
     }
 
     private static IEnumerable<string> PackedPages() =>
-        ["README.md", "CONTRIBUTING.md", "CHANGELOG.md", "benchmarks/README.md", .. ManualPages()];
+        ["README.md", "CONTRIBUTING.md", "CHANGELOG.md", "benchmarks/README.md", .. PagesIn("contributing"), .. ManualPages()];
 
-    private static IEnumerable<string> ManualPages() =>
-        Directory.GetFiles(Repository.PathOf("docs"), "*.md", SearchOption.AllDirectories)
+    private static IEnumerable<string> ManualPages() => PagesIn("docs");
+
+    private static IEnumerable<string> PagesIn(string folder) =>
+        Directory.GetFiles(Repository.PathOf(folder), "*.md", SearchOption.AllDirectories)
             .Select(path => Path.GetRelativePath(Repository.Root, path));
 
     private static string Text(string page) => File.ReadAllText(Repository.PathOf(page));
@@ -135,6 +159,9 @@ public sealed partial class DocumentationTests
 
     [GeneratedRegex(@"^(?<=^\$ .*\n)((?!\$ |```).*\n)+", RegexOptions.Multiline)]
     private static partial Regex Outputs();
+
+    [GeneratedRegex("<!-- Generated from the code.*?<!-- End of the generated part. -->", RegexOptions.Singleline)]
+    private static partial Regex GeneratedParts();
 
     [GeneratedRegex("```.*?```", RegexOptions.Singleline)]
     private static partial Regex Code();
