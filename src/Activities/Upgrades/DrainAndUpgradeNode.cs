@@ -21,11 +21,15 @@ public sealed class DrainAndUpgradeNode : NodeActivity, IPreviewed, IOnlyChanges
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
+        // The preparation may cordon other workers, which a refused version must not do.
+        var version = VersionOf(scope);
+        if (!scope.IsRollbackTo(version))
+            await NodeUpgrade.CheckSkewAsync(scope, name, version);
+
         var preparation = await scope.Service<IGate>().PrepareDrainAsync(scope, name);
         if (!preparation.IsDone)
             return preparation;
 
-        var version = VersionOf(scope);
         try
         {
             return await DrainAndUpgradeAsync(scope, name, version);

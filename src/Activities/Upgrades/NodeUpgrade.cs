@@ -26,7 +26,7 @@ internal sealed class NodeUpgrade(ClusterScope scope, INode node, NodeConfigurat
     {
         var record = await scope.NodeAsync(node.Name);
         var isKubeletDue = record.Version != version.ToString();
-        await scope.Interlock.CheckSkewAsync(scope, node.Name, ProgramsOf(scope, version), version);
+        await CheckSkewAsync(scope, node.Name, version);
 
         // A version that cannot be downloaded must fail before the drain. An upgrade's own phase has prepared all nodes.
         if (isKubeletDue && !scope.IsInPhase && !scope.IsRollbackTo(version))
@@ -42,6 +42,9 @@ internal sealed class NodeUpgrade(ClusterScope scope, INode node, NodeConfigurat
         var pods = configuration.StaticPods.Where(pod => pod.Name != StaticPods.Etcd).ToList();
         return new(scope, node, configuration with { StaticPods = pods }, version) { IsKubeletDue = isKubeletDue, IsRollback = isRollback };
     }
+
+    public static Task CheckSkewAsync(ClusterScope scope, string node, KubernetesVersion version) =>
+        scope.Interlock.CheckSkewAsync(scope, node, ProgramsOf(scope, version), version);
 
     /// <summary>In a rollback, the control plane keeps its version until all nodes are back.</summary>
     private static string[] ProgramsOf(ClusterScope scope, KubernetesVersion version)

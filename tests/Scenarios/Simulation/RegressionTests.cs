@@ -21,6 +21,12 @@ public sealed class RegressionTests
 
     [Fact]
     [Trait("Length", "long")]
+    public Task A_refused_version_cordons_no_worker_that_is_cut_off() => Script
+        .Of(masters: 1, "own-lone-step small-mtu@before", moreSpec: "")
+        .ShouldReachAsync("small MTU | cannot get v1.99.0 | has changed nothing");
+
+    [Fact]
+    [Trait("Length", "long")]
     public Task A_recovery_returns_to_its_named_backup_if_only_removed_masters_are_left() => Script
         .Of(masters: 3, "backup; worker-add; master-remove masters-lost#22@17")
         .ShouldReachAsync("1 of 3 masters dies | Delete their instances | cluster-recovery has succeeded");
