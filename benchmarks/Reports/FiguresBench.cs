@@ -28,7 +28,8 @@ internal static class FiguresBench
         new("idle server with 30 clusters and all schedules", Idle,
             rows => $"{Number(rows[0], "figure"):0.0} % of a core; {Number(rows[1], "figure"):0} MiB"),
         new("200 HTTP requests a second, each of which starts a run", Http,
-            rows => $"answers in {Number(rows[2], "figure"):0} ms (p50) and {Number(rows[3], "figure"):0} ms (p99); {Number(rows[0], "figure"):0} lost"),
+            rows => $"answers in {Number(rows[2], "figure"):0} ms (p50) and {Number(rows[3], "figure"):0} ms (p99); "
+                + $"{Number(rows[0], "figure"):0} lost"),
         new("activities with a checkpoint on SQLite, in 8 runs at once", "runtime", rows => $"{Number(rows[0], "figure"):#,0} a second"),
         new("resumed bookmarks, in 8 runs at once", "runtime", rows => $"{Number(rows[2], "figure"):#,0} a second"),
     ];
@@ -45,7 +46,8 @@ internal static class FiguresBench
     private static async Task WriteAsync(string root)
     {
         var release = typeof(FiguresBench).Assembly.GetName().Version!.ToString(3);
-        List<string> lines = [$"Release {release}, on {Environment.ProcessorCount} cores of {Processor()}.", "", "| measurement | result | command |", "|---|---|---|"];
+        var machine = $"{Environment.ProcessorCount} cores of {Processor()}";
+        List<string> lines = [$"Release {release}, on {machine}.", "", "| measurement | result | command |", "|---|---|---|"];
         foreach (var figures in Figures.GroupBy(figure => figure.Command))
         {
             var rows = await MeasureAsync(root, figures.Key);
@@ -58,7 +60,8 @@ internal static class FiguresBench
 
         var file = Path.Combine(root, "benchmarks", "README.md");
         var page = await File.ReadAllTextAsync(file);
-        await File.WriteAllTextAsync(file, string.Join("\n\n", page.Split(Begin)[0] + Begin, string.Join('\n', lines), End + page.Split(End)[1]));
+        var (before, table, after) = (page.Split(Begin)[0], string.Join('\n', lines), page.Split(End)[1]);
+        await File.WriteAllTextAsync(file, $"{before}{Begin}\n\n{table}\n\n{End}{after}");
     }
 
     /// <summary>Each benchmark gets a process of its own, because some measure that process or change its variables.</summary>
@@ -79,9 +82,11 @@ internal static class FiguresBench
 
     private static double Number(JsonNode row, string column) => (double)row[column]!;
 
-    private static string Processor() =>
-        File.ReadLines("/proc/cpuinfo").FirstOrDefault(line => line.StartsWith("model name", StringComparison.Ordinal))?.Split(':')[1].Trim()
-        ?? "an unnamed processor";
+    private static string Processor()
+    {
+        var model = File.ReadLines("/proc/cpuinfo").FirstOrDefault(line => line.StartsWith("model name", StringComparison.Ordinal));
+        return model?.Split(':')[1].Trim() ?? "an unnamed processor";
+    }
 
     private sealed record Figure(string What, string Command, Func<List<JsonNode>, string> Result);
 }

@@ -12,7 +12,8 @@ internal sealed class ImageFiles(string root)
     private async Task<Component> KubectlAsync()
     {
         var file = Path.Combine(root, "usr/bin/kubectl");
-        using var kubectl = Process.Start(new ProcessStartInfo(file, ["version", "--client", "--output=json"]) { RedirectStandardOutput = true })!;
+        var start = new ProcessStartInfo(file, ["version", "--client", "--output=json"]) { RedirectStandardOutput = true };
+        using var kubectl = Process.Start(start)!;
         var printed = JsonNode.Parse(await kubectl.StandardOutput.ReadToEndAsync())!;
         var version = (string)printed["clientVersion"]!["gitVersion"]!;
 

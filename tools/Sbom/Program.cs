@@ -13,7 +13,12 @@ List<Component> components = [.. program.Packages(), program.Studio()];
 if (args.Length == 2)
     components.Add(await new ImageFiles(args[1]).DescribeAsync(program.Product.Version));
 
-var bom = new { BomFormat = "CycloneDX", SpecVersion = "1.6", Version = 1, Metadata = new { Component = program.Product }, Components = components };
-var options = new JsonSerializerOptions(JsonSerializerDefaults.Web) { WriteIndented = true, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };
+var metadata = new { Component = program.Product };
+var bom = new { BomFormat = "CycloneDX", SpecVersion = "1.6", Version = 1, Metadata = metadata, Components = components };
+var options = new JsonSerializerOptions(JsonSerializerDefaults.Web)
+{
+    WriteIndented = true,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+};
 Console.WriteLine(JsonSerializer.Serialize(bom, options));
 return 0;

@@ -73,7 +73,10 @@ internal sealed class PublishedProgram(string folder)
         }
 
         var parent = metadata.GetMemberReference((MemberReferenceHandle)attribute.Constructor).Parent;
-        return parent.Kind == HandleKind.TypeReference ? metadata.GetString(metadata.GetTypeReference((TypeReferenceHandle)parent).Name) : null;
+        if (parent.Kind != HandleKind.TypeReference)
+            return null;
+
+        return metadata.GetString(metadata.GetTypeReference((TypeReferenceHandle)parent).Name);
     }
 
     private static JsonNode Read(string file) => JsonNode.Parse(File.ReadAllText(file))!;

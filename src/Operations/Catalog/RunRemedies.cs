@@ -27,8 +27,11 @@ internal static class RunRemedies
         return commands.Length == 0 ? text : $"{text} Cancel this run before you use {commands}.";
     }
 
-    public static IReadOnlyList<Remedy> DataOf(Incident incident, string? cluster, string run) =>
-        [.. IncidentRemedy.DataOf(incident, cluster, run, IsOfApply(incident)).Select(remedy => AfterCancel(remedy, incident.RootWorkflow, run))];
+    public static IReadOnlyList<Remedy> DataOf(Incident incident, string? cluster, string run)
+    {
+        var remedies = IncidentRemedy.DataOf(incident, cluster, run, IsOfApply(incident));
+        return [.. remedies.Select(remedy => AfterCancel(remedy, incident.RootWorkflow, run))];
+    }
 
     /// <summary>A cancelled run cannot be retried, so the commands after the first one are left out.</summary>
     public static Remedy AfterCancel(Remedy remedy, string? suspended, string run) =>

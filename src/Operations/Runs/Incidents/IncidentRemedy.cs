@@ -81,7 +81,8 @@ internal static class IncidentRemedy
             return advice;
 
         var text = $"Version {version} of the workflow is newer than this run's, and an admin can continue the run with it.";
-        var latest = new Advice(text, [Remedy.Run(Remedy.WorkflowIsCorrected, $"{Retry} --latest"), .. advice.Ways]) { NeedsCorrection = true };
+        var retry = Remedy.Run(Remedy.WorkflowIsCorrected, $"{Retry} --latest");
+        var latest = new Advice(text, [retry, .. advice.Ways]) { NeedsCorrection = true };
         if (isOfUsersStep)
             return latest;
 
