@@ -16,6 +16,13 @@ public sealed class EncryptionEventsTests
     public Task WireGuard_keeps_its_promise(int masters, string spec, string episodes, string situation) =>
         Script.Of(masters, episodes, spec).ShouldReachAsync(situation);
 
+    [Theory]
+    [InlineData("worker-replace older-copy@16")]
+    [InlineData("worker-add older-copy@7")]
+    public Task Older_records_cut_off_no_machine_that_has_joined_since(string episode) => Script
+        .Of(masters: 1, $"backup; {episode}", $"{On}\nbackup: {{bucket: backups}}")
+        .ShouldReachAsync("restored from a copy | bootstrap has succeeded");
+
     [Fact]
     public async Task The_sweep_meets_each_round()
     {

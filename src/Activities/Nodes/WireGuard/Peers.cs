@@ -57,7 +57,7 @@ internal static class Peers
         if (behind.Count == 0 || (await scope.ActiveRunsAsync()).Any(run => run.Footprint.Reach == Reach.Final))
             return;
 
-        var answers = await Task.WhenAll(behind.Select(node => AnswersAsync(scope, node)));
+        var answers = await Task.WhenAll(behind.Select(node => CanCatchUpAsync(scope, mesh, node)));
         var returned = behind.Where((_, index) => answers[index]).Select(node => node.Name).ToList();
         if (returned.Count > 0)
         {
@@ -143,6 +143,8 @@ internal static class Peers
         var report = await TunnelReport.ReadAsync(node, scope.CancellationToken);
         if (before.Find(node.Name) is not { } own || before.FaultOf(own, report) is null)
             return;
+        if (HasUnrecordedPeer(scope, before, own, report))
+            return;
 
         await scope.ChangeAsync([Updating(node.Name)], async () =>
         {
@@ -153,19 +155,31 @@ internal static class Peers
         });
     }
 
+    /// <summary>
+    /// After a loss of records, a node may know a working machine that the records lack, and their settings would cut it off.
+    /// The node is updated when that machine is configured. A peer beyond the spec's number of nodes is not spared.
+    /// </summary>
+    private static bool HasUnrecordedPeer(ClusterScope scope, Mesh mesh, MeshNode node, TunnelReport report)
+    {
+        var live = report.LiveKeys(report.Sending).ToList();
+        var recorded = mesh.Nodes.Select(other => other.KeyOf(report.Sending));
+        var isNewerThanRecords = node.Peer is not null && report.Applied != node.Peer.Applied;
+        return isNewerThanRecords && live.Except(recorded).Any() && live.Count < scope.Plan.AllNodes.Count();
+    }
+
     private static void ThrowIfFailed(MeshUpdate update, string name)
     {
         if (update.Failures.TryGetValue(name, out var failure))
             throw new NodeException($"Node '{name}' has no tunnel. {failure}", isTransient: true);
     }
 
-    private static async Task<bool> AnswersAsync(ClusterScope scope, MeshNode peer)
+    private static async Task<bool> CanCatchUpAsync(ClusterScope scope, Mesh mesh, MeshNode peer)
     {
         var answer = await Observed.ReadAsync(scope, $"Node '{peer.Name}'", PatienceOfSchedule, async own =>
         {
             await using var node = await own.OpenAsync(peer.Machine);
             return await TunnelReport.ReadAsync(node, own.CancellationToken);
         });
-        return answer.Value is not null;
+        return answer.Value is not null && !HasUnrecordedPeer(scope, mesh, peer, answer.Value);
     }
 }

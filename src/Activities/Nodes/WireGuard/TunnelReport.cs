@@ -69,5 +69,9 @@ internal sealed record TunnelReport
 
     public bool Knows(int tunnel, string key) => Handshakes.ContainsKey((tunnel, key));
 
+    /// <summary>The keys of the peers that run.</summary>
+    public IEnumerable<string> LiveKeys(int tunnel) =>
+        Handshakes.Keys.Where(peer => peer.Tunnel == tunnel && HasHandshake(tunnel, peer.Key)).Select(peer => peer.Key);
+
     public bool HasHandshake(int tunnel, string key) => Handshakes.GetValueOrDefault((tunnel, key), -1) is >= 0 and <= OldestHandshake;
 }
