@@ -86,7 +86,7 @@ internal sealed partial class Accounts
 
         secrets.DeleteAll(SecretOf(key));
         throw new ConfigurationException($"The API key '{name}'", "name",
-            "There is one of this name already. Remove it first, or take another name.");
+            "A key with this name exists already. Remove it first, or choose another name.");
 
         AccessList Add(AccessList list) =>
             list.Keys.Any(one => IsNamed(one.Name, name)) ? list : list with { Keys = [.. list.Keys, key] };

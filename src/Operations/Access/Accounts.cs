@@ -49,7 +49,7 @@ internal sealed partial class Accounts(AccessStore store, ISecretStore secrets, 
         var user = User(name, role, password) with { Clusters = limit?.Clusters };
         if (!await store.ChangeAsync(
             list => list.Users.Any(known => IsNamed(known.Name, name)) ? list : list with { Users = [.. list.Users, user] }))
-            throw new ConfigurationException($"The user '{name}'", "name", "There is one of this name already.");
+            throw new ConfigurationException($"The user '{name}'", "name", "A user with this name exists already.");
     }
 
     /// <summary>Without a limit, the operator may change all clusters again. Returns false for an unknown user.</summary>

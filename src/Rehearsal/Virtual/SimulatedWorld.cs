@@ -151,7 +151,6 @@ public sealed class SimulatedWorld(RunningRehearsal rehearsal)
         return new(machine)
         {
             IsStopped = state == InstanceStates.Stopped,
-            IsBeingDeleted = state == InstanceStates.Destroying,
             IsUp = machine.IsUp,
             IsRegistered = node is not null,
             IsReady = isReported && machine.IsUp && Cluster!.IsKubeletAlive(machine.Name),
@@ -181,9 +180,6 @@ public sealed record NodeState(SimulatedMachine Machine)
 
     /// <summary>As the portal shows it. A machine that hangs is neither stopped nor up.</summary>
     public bool IsStopped { get; init; }
-
-    /// <summary>It may still be up.</summary>
-    public bool IsBeingDeleted { get; init; }
 
     public bool IsUp { get; init; }
 

@@ -74,11 +74,8 @@ internal sealed class Encryption(Scene scene)
 
     private bool IsAway(NodeState node) => !node.IsUp || node.Machine.IsDiskFull || scene.Network.UnreachablePaths.Count > 0;
 
-    private bool WasDeletedByPerson(NodeState node) => node.IsBeingDeleted && scene.Injuries.Open.ContainsKey(node.Name);
-
     private bool Cuts(Passage passage, NodeState node, NodeState other) => passage switch
     {
-        Passage.UnknownKey when scene.Excuses.Allow(Excuse.DeletedPeer, WasDeletedByPerson(node) || WasDeletedByPerson(other)) => false,
         Passage.UnknownKey => !scene.Excuses.Allow(Excuse.MissedPeer, _wereAway.Contains(node.Id) || _wereAway.Contains(other.Id)),
         Passage.Dropped => true,
         _ => false,

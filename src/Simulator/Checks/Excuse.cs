@@ -66,9 +66,6 @@ internal sealed record Excuse(string Name, string Reason)
     public static Excuse MissedPeer { get; } =
         new("missed-peer", "A node that was away while a machine joined lacks that machine's WireGuard key until it has caught up.");
 
-    public static Excuse DeletedPeer { get; } =
-        new("deleted-peer", "A machine still runs for some seconds after a person has deleted it, and may lose its key meanwhile.");
-
     public static IReadOnlyList<Excuse> All { get; } =
         [.. typeof(Excuse).GetProperties().Where(one => one.PropertyType == typeof(Excuse)).Select(one => (Excuse)one.GetValue(null)!)];
 }

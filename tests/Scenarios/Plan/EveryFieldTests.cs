@@ -31,7 +31,7 @@ public sealed class EveryFieldTests
           "labels": {"team": "shop"}, "taints": ["team=shop:PreferNoSchedule"], "privateNetworks": ["backend"], "skip": [1],
           "autoscale.max": 5, "kubernetes.version": "v1.37.1", "serviceCidr": "10.101.0.0/16", "clusterDomain": "example.local",
           "endpointName": "api.example.org", "serviceAccountIssuers": ["https://issuer.example.org"], "etcd.version": "v3.6.18",
-          "plugin": "cilium", "private": "backend", "podCidr": "10.245.0.0/16", "flannelVersion": "v0.28.12", "cniPluginsVersion": "v1.9.2",
+          "plugin": "cilium", "encryption": "wireguard", "private": "backend", "podCidr": "10.245.0.0/16", "flannelVersion": "v0.28.12", "cniPluginsVersion": "v1.9.2",
           "flannelCniPluginVersion": "v1.9.2-flannel1", "operatingSystem.version": "4757.2.5", "imageUrl": "https://example.org/flatcar.qcow2",
           "imageMd5": "0123456789abcdef0123456789abcdef", "bootMode": "legacy", "Cidrs": ["127.0.0.0/8", "203.0.113.0/24"],
           "issuer": "https://other.example.org", "clientId": "other", "certificateAuthority": "no certificate", "Claim": "other",

@@ -13,6 +13,8 @@ public sealed class EncryptionEventsTests
     [InlineData(3, On, "backup; masters-lost; maintenance; spec-machines", "recovery has succeeded | maintenance has succeeded")]
     [InlineData(1, On, "tunnel-lost; apply#1; encryption", "loses its WireGuard device | bootstrap has succeeded | to none")]
     [InlineData(1, On, "backup; master-moves; restore", "recovery has succeeded | restore has succeeded")]
+    [InlineData(1, On, "spec-flag portal-delete@0", "in the portal | bootstrap has succeeded")]
+    [InlineData(1, $"{On}\nrepair: {{enabled: false}}", "portal-delete", "in the portal | bootstrap has succeeded")]
     public Task WireGuard_keeps_its_promise(int masters, string spec, string episodes, string situation) =>
         Script.Of(masters, episodes, spec).ShouldReachAsync(situation);
 

@@ -37,7 +37,6 @@ public sealed class ExcuseTests
         ["restored-objects"] = () => Script.Of(masters: 1, "own-clean-up#1 backup-due@3; restore", moreSpec: ""),
         ["moved-pods"] = () => Script.Of(masters: 1, "upgrade", moreSpec: ""),
         ["missed-peer"] = () => Script.Of(masters: 1, "worker-add worker-hangs#1@2", $"network: {{encryption: wireguard}}\n{NoRepair}"),
-        ["deleted-peer"] = () => Script.Of(masters: 1, "spec-flag portal-delete@0", "network: {encryption: wireguard}"),
     };
 
     public static TheoryData<string> Names => [.. Scripts.Keys];

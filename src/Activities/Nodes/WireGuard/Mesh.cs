@@ -50,7 +50,11 @@ internal sealed class Mesh
     public bool LacksKey(MeshNode node) => State.Tunnels.Any(tunnel => node.KeyOf(tunnel) is null);
 
     /// <summary>Completes a sentence about the node. Null if its report shows these settings.</summary>
-    public string? FaultOf(MeshNode node, TunnelReport report)
+    public string? FaultOf(MeshNode node, TunnelReport report) =>
+        DamageOf(node, report) ?? (report.Applied == Digest ? null : "has old settings");
+
+    /// <summary>Null if the node reaches all peers as it should, even with old settings.</summary>
+    public string? DamageOf(MeshNode node, TunnelReport report)
     {
         foreach (var tunnel in State.Tunnels)
         {
@@ -69,7 +73,7 @@ internal sealed class Mesh
         if (State.IsRequired && !report.IsRequired)
             return "lacks the rules that drop plain text";
 
-        return report.Applied == Digest ? null : "has old settings";
+        return null;
     }
 
     /// <summary>The pairs of these nodes that have no recent handshake in the tunnel. Each pair appears once.</summary>

@@ -143,7 +143,7 @@ internal static class Peers
         var report = await TunnelReport.ReadAsync(node, scope.CancellationToken);
         if (before.Find(node.Name) is not { } own || before.FaultOf(own, report) is null)
             return;
-        if (HasUnrecordedPeer(scope, before, own, report))
+        if (HasUnrecordedPeer(scope, before, own, report) || AwaitsSuccessor(scope, before, own, report))
             return;
 
         await scope.ChangeAsync([Updating(node.Name)], async () =>
@@ -165,6 +165,14 @@ internal static class Peers
         var recorded = mesh.Nodes.Select(other => other.KeyOf(report.Sending));
         var isNewerThanRecords = node.Peer is not null && report.Applied != node.Peer.Applied;
         return isNewerThanRecords && live.Except(recorded).Any() && live.Count < scope.Plan.AllNodes.Count();
+    }
+
+    /// <summary>The node only has the key of a machine that is being replaced. All nodes are updated when the new machine joins.</summary>
+    private static bool AwaitsSuccessor(ClusterScope scope, Mesh mesh, MeshNode node, TunnelReport report)
+    {
+        var isAsRecorded = node.Peer is { Missed: null } && node.Peer.Applied == report.Applied && mesh.DamageOf(node, report) is null;
+        var replaced = mesh.Record.Peers.Keys.Where(name => mesh.Find(name)?.Peer is null);
+        return isAsRecorded && replaced.Any(name => scope.Plan.FindNode(name) is not null);
     }
 
     private static void ThrowIfFailed(MeshUpdate update, string name)
