@@ -82,6 +82,38 @@ public sealed class HealthTests(RealCluster cluster) : RealTests(cluster)
     }
 
     [RealFact]
+    public async Task Fifty_readings_of_a_sound_cluster_raise_no_alarm()
+    {
+        await Cluster.BuildOnceAsync();
+        await UntilAsync(reading => reading.IsHealthy);
+
+        List<Reading> readings = [];
+        while (readings.Count < 50)
+            readings.Add(await UntilAsync(_ => true));
+
+        readings.Where(reading => !reading.IsHealthy).Select(reading => string.Join(' ', reading.Complaints)).ShouldBeEmpty();
+    }
+
+    [RealFact]
+    public async Task Full_etcd_is_named_until_it_is_compacted()
+    {
+        await Cluster.BuildOnceAsync();
+        var fault = FaultList.All.Single(one => one.Name == "etcd-no-space");
+
+        await RunAsync(fault, fault.Break);
+        try
+        {
+            await UntilAsync(reading => reading.Causes(fault, []).Count > 0);
+        }
+        finally
+        {
+            await RunAsync(fault, fault.Undo);
+        }
+
+        await UntilAsync(reading => reading.IsHealthy);
+    }
+
+    [RealFact]
     public async Task The_plan_of_a_rotation_loses_no_add_on_that_it_restarts_itself()
     {
         await Cluster.BuildOnceAsync();
