@@ -25,13 +25,13 @@ internal static class FiguresBench
         new("`status` with 100 workers and 5,000 pods", Probe, rows => Growth(rows[1], rows[2])),
         new("backup of 100 volumes", "volumes --rounds 3", rows => Growth(rows[0], rows[2])),
         new("switching WireGuard on for 100 workers", "encryption --rounds 1", rows => Growth(rows[0], rows[2])),
-        new("idle server with 30 clusters and all schedules", Idle,
-            rows => $"{Number(rows[0], "figure"):0.0} % of a core; {Number(rows[1], "figure"):0} MiB"),
         new("200 HTTP requests a second, each of which starts a run", Http,
             rows => $"answers in {Number(rows[2], "figure"):0} ms (p50) and {Number(rows[3], "figure"):0} ms (p99); "
                 + $"{Number(rows[0], "figure"):0} lost"),
         new("activities with a checkpoint on SQLite, in 8 runs at once", "runtime", rows => $"{Number(rows[0], "figure"):#,0} a second"),
         new("resumed bookmarks, in 8 runs at once", "runtime", rows => $"{Number(rows[2], "figure"):#,0} a second"),
+        new("idle server with 30 clusters and all schedules", Idle,
+            rows => $"{Number(rows[0], "figure"):0.0} % of a core; {Number(rows[1], "figure"):0} MiB"),
     ];
 
     private static readonly Option<string> Root = new("--root") { Description = "The checkout.", Required = true };

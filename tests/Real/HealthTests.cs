@@ -1,3 +1,4 @@
+using Masterplan.Activities.Nodes.Files;
 using Masterplan.Lab.Faults;
 using Masterplan.Lab.Linux;
 using Masterplan.Real.Harness;
@@ -99,15 +100,19 @@ public sealed class HealthTests(RealCluster cluster) : RealTests(cluster)
     {
         await Cluster.BuildOnceAsync();
         var fault = FaultList.All.Single(one => one.Name == "etcd-no-space");
+        const string Pki = NodePaths.EtcdPki;
 
-        await RunAsync(fault, fault.Break);
+        // Filling the database would take long.
+        await Lab.Cloud.Node($"{Name}-master-3").RunAsync(
+            "curl", "--fail", "--cacert", $"{Pki}/ca.crt", "--cert", $"{Pki}/healthcheck-client.crt", "--key", $"{Pki}/healthcheck-client.key",
+            "--data", """{"action": "ACTIVATE", "alarm": "NOSPACE", "memberID": 1}""", "https://127.0.0.1:12379/v3/maintenance/alarm");
         try
         {
             await UntilAsync(reading => reading.Causes(fault, []).Count > 0);
         }
         finally
         {
-            await RunAsync(fault, fault.Undo);
+            await Lab.RunAsync("compact", Name);
         }
 
         await UntilAsync(reading => reading.IsHealthy);
