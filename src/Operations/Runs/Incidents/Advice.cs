@@ -177,13 +177,13 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
             + "and a spec by cancelling this run and applying the old one.",
             Remedy.RepairUnit, RepairWebhook, RollBack)
         {
-            Skip = "To accept the problem, skip this step.",
+            SkipText = "To accept the problem, skip this step.",
         },
         [nameof(Activities.Hooks.HookException)] = new(
             "Remove the cause that the message names, or publish a corrected workflow for the hook. "
             + "A retry runs the hook again.")
         {
-            Skip = "A skip continues without it.",
+            SkipText = "A skip continues without it.",
         },
         [nameof(Activities.Drains.WorkloadException)] = new(
             "Remove the cause that the message names; `kubectl describe pod` shows more.",
@@ -193,14 +193,14 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
             RepairWebhook,
             RollBack)
         {
-            Skip = "To accept that this run interrupts the named workloads, use `runs skip` instead of a retry. "
+            SkipText = "To accept that this run interrupts the named workloads, use `runs skip` instead of a retry. "
                 + "The run then still drains and changes each node.",
         },
         [nameof(Activities.Runbooks.RunbookException)] = new(
             "Remove the cause that the message names. A retry runs the step again. "
             + "To correct the step, publish the workflow, and retry with the latest version.")
         {
-            Skip = SkipContinues,
+            SkipText = SkipContinues,
         },
         [nameof(Runtime.Activities.RunFailedException)] =
             "The workflow reports this failure on purpose. Remove the cause that its message names.",
@@ -208,7 +208,7 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
             "Remove the cause that the message names. A retry runs the step again. "
             + "You can also correct the step or connect that outcome in Studio, and retry with the latest version.")
         {
-            Skip = SkipContinues,
+            SkipText = SkipContinues,
         },
         [nameof(Activities.Steps.StepInputException)] = new(
             "If an input of the run is wrong, cancel it and start a new one. "
@@ -244,7 +244,7 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
             + $"then `masterplan apply {Name} --spec FILE`.",
             ApplySpec)
         {
-            Skip = "`runs skip` continues with this image.",
+            SkipText = "`runs skip` continues with this image.",
         },
         [nameof(Activities.Drills.DrillException)] = "Change or delete the objects that the message names, "
             + "or remove its other cause.",
@@ -355,7 +355,7 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
             $"`masterplan status {Name}` names the part that does not answer, and its remedy.",
             [Compact, .. NodeOrService.Ways])
         {
-            Skip = "To continue without proof, skip this step.",
+            SkipText = "To continue without proof, skip this step.",
         },
         ["Health"] = Api,
         ["Hooks"] = "Check that Masterplan's database answers.",
@@ -403,7 +403,7 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
     public string? WrongInput { get; init; }
 
     /// <summary>Follows the text if the step may be skipped.</summary>
-    public string? Skip { get; init; }
+    public string? SkipText { get; init; }
 
     /// <summary>The same advice for a run that `apply` has started.</summary>
     public Advice ForApply() => this with

@@ -28,8 +28,8 @@ internal static class IncidentRemedy
     {
         var advice = Find(incident, isOfApply);
         var text = advice.Text;
-        if (advice.Skip is not null && MaySkip(incident))
-            text += $" {advice.Skip}";
+        if (advice.SkipText is not null && MaySkip(incident))
+            text += $" {advice.SkipText}";
 
         return text.Replace(Name, cluster is { Length: > 0 } ? cluster : Name, StringComparison.Ordinal);
     }
@@ -86,7 +86,7 @@ internal static class IncidentRemedy
         if (isOfUsersStep)
             return latest;
 
-        return latest with { Text = $"{text} If it does not correct the step: {advice.Text}", Skip = advice.Skip };
+        return latest with { Text = $"{text} If it does not correct the step: {advice.Text}", SkipText = advice.SkipText };
     }
 
     /// <summary>A known cause needs no list of guesses.</summary>
