@@ -23,7 +23,6 @@ internal static class FiguresBench
         new("bootstrap of 3+100 nodes that need no change", Bootstrap, rows => $"{Number(rows[4], "wall s"):0.0} s"),
         new("`plan` of 3+100 nodes", Bootstrap, rows => $"{Number(rows[5], "wall s"):0.0} s; {Number(rows[5], "peak MiB"):0} MiB"),
         new("`status` with 100 workers and 5,000 pods", Probe, rows => Growth(rows[1], rows[2])),
-        new("backup of 100 volumes", "volumes --rounds 3", rows => Growth(rows[0], rows[2])),
         new("switching WireGuard on for 100 workers", "encryption --rounds 1", rows => Growth(rows[0], rows[2])),
         new("200 HTTP requests a second, each of which starts a run", Http,
             rows => $"answers in {Number(rows[2], "figure"):0} ms (p50) and {Number(rows[3], "figure"):0} ms (p99); "
