@@ -9,6 +9,9 @@ internal static class VolumesBench
     private const double Speed = 10;
     private const string Duration = "wall, s";
 
+    /// <summary>An instance takes at most five volumes.</summary>
+    private static readonly ClusterSize Size = new(1, 20);
+
     private static readonly Option<string> Executable =
         new("--program") { Description = "The built program.", Required = true };
 
@@ -21,10 +24,10 @@ internal static class VolumesBench
         command.SetAction(async parsed =>
         {
             Environment.SetEnvironmentVariable("MASTERPLAN_LARGE_QUOTAS", "1");
-            await using var large = new MeasuredProgram(parsed.GetRequiredValue(Executable), new(1, 3));
+            await using var large = new MeasuredProgram(parsed.GetRequiredValue(Executable), Size);
             var other = parsed.GetValue(Alternation.Against);
             var (volumes, limit) = other is null ? (10, 12) : (100, 1.1);
-            await using var compared = new MeasuredProgram(other ?? parsed.GetRequiredValue(Executable), new(1, 3));
+            await using var compared = new MeasuredProgram(other ?? parsed.GetRequiredValue(Executable), Size);
             await BuildAsync(large, 100);
             await BuildAsync(compared, volumes);
 
