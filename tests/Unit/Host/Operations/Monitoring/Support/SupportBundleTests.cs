@@ -92,7 +92,9 @@ public sealed class SupportBundleTests
         channels.Add(new("chat", "slack", "https://example.org/hook-token"));
         channels.Add(new("mail", "mail", "smtp://ops:m%40il-pw@example.org") { From = "a@example.org", To = ["b@example.org"] });
         var store = server.Services.GetRequiredService<ISecretStore>();
-        var stored = store.List("").Select(name => Encoding.UTF8.GetString(store.Read(name)!)).Where(json => json[0] is '{' or '[' or '"').ToList();
+        // A random key may begin like JSON, but is no text.
+        var texts = store.List("").Select(name => store.Read(name)!).Where(bytes => System.Text.Unicode.Utf8.IsValid(bytes));
+        var stored = texts.Select(bytes => Encoding.UTF8.GetString(bytes)).Where(json => json[0] is '{' or '[' or '"').ToList();
         string[] others = [server.Services.GetRequiredService<CloudEndpoint>().ApiSecret, await server.Accounts.AddKeyAsync("ci", AccessRole.Admin), login.Encoded()];
 
         stored.Count.ShouldBeGreaterThan(10);
