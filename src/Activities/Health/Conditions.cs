@@ -69,12 +69,12 @@ internal static class Conditions
 
     /// <summary>
     /// A halted run brings no etcd member back, and may be waiting for this one.
-    /// Only a restore or a recovery needs its members to stay stopped.
+    /// Only a restore that has halted while it stops the members needs them to stay stopped.
     /// </summary>
     private static Condition BesideHalted(ActiveRun run, Condition etcd) => run.Footprint.Reach switch
     {
         Reach.Final => etcd with { ExplainedBy = run.Id },
-        Reach.Alone => etcd.Advise($"Run '{run.Id}' is suspended or paused, and has to continue first."),
+        Reach.Alone when run.IsStoppingEtcd => etcd.Advise($"Run '{run.Id}' is suspended or paused, and has to continue first."),
         _ => etcd,
     };
 

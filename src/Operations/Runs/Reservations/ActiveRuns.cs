@@ -1,4 +1,5 @@
 using Masterplan.Activities.Approvals;
+using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Reservations;
@@ -266,7 +267,7 @@ internal sealed class ActiveRuns(
 
         var described = ClusterWorkflows.RunOf(run.Id, run.DefinitionId, RunPace.Working, [.. busy]);
         if (unfinished.Exists(member => member.IsPaused || member.IncidentCount > 0))
-            return described with { Pace = RunPace.Halted };
+            return described with { Pace = RunPace.Halted, IsStoppingEtcd = await IsStoppingEtcdAsync(unfinished, cancellationToken) };
         if (described.IsBackup || !await IsQuietAsync(tree, cancellationToken))
             return described;
 
@@ -275,6 +276,18 @@ internal sealed class ActiveRuns(
             return described with { IsQuiet = true };
 
         return described with { Pace = RunPace.Waiting };
+    }
+
+    private async Task<bool> IsStoppingEtcdAsync(List<WorkflowInstance> unfinished, CancellationToken cancellationToken)
+    {
+        foreach (var restore in unfinished.Where(member => member.DefinitionId == WorkflowIds.Restore))
+        {
+            var steps = await instances.ExecutionsAsync(restore.Id, isCompleted: false, cancellationToken: cancellationToken);
+            if (steps.Any(step => step.ActivityType == $"Masterplan.{nameof(RestoreEtcd)}"))
+                return true;
+        }
+
+        return false;
     }
 
     private async Task<bool> IsQuietAsync(List<WorkflowInstance> tree, CancellationToken cancellationToken)

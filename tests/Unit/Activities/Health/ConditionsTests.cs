@@ -96,6 +96,17 @@ public sealed class ConditionsTests
         Conditions.Of(snapshot).ShouldContain(condition => condition.HarmsHealth);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_stopped_member_has_remedies_beside_a_halted_restore_unless_that_is_stopping_the_members(bool isStopping)
+    {
+        var run = new ActiveRun("1", "", RunPace.Halted, []) { Footprint = new(Reach.Alone), IsStoppingEtcd = isStopping };
+        var snapshot = Sound.WithSilentMembers("infra", "2") with { Runs = [run] };
+
+        snapshot.Findings().ShouldHaveSingleItem().Remedies.Any().ShouldBe(!isStopping);
+    }
+
     [Fact]
     public void A_master_that_is_cut_off_is_blamed_and_not_one_that_answers_late()
     {
