@@ -1,8 +1,11 @@
+using Masterplan.Activities.Driver;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Records;
 using Masterplan.Simulator;
 using Masterplan.Simulator.Checks;
 using Masterplan.Simulator.Events;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Scenarios.Simulation;
 
@@ -127,6 +130,37 @@ public sealed class TrafficEventsTests
         var twoWorkers = script.Spec with { Workers = script.Spec.Workers with { Count = 2 } };
 
         return (script with { Spec = twoWorkers }).ShouldReachAsync($"'{worker}' gets | upgrade has succeeded");
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
+    public Task Two_faults_of_one_node_may_both_be_named() => Script
+        .Of(masters: 1, "cutting-command pause@5 service-rules-lost#1@19", moreSpec: "")
+        .ShouldReachAsync("runs pause | 'demo-worker-1' loses the rules");
+
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData(0, false)]
+    [InlineData(60, true)]
+    public async Task A_drain_cordons_no_worker_that_another_run_has_just_restarted(int secondsAgo, bool isCordoned)
+    {
+        var script = Script.Of(masters: 1, "own-drain#1 routes-lost@before", moreSpec: "");
+        var restart = new PlannedEvent(new("restart", Restart), Seed: 0, PlannedEvent.Before);
+        var episode = script.Episodes[0] with { Strikes = [.. script.Episodes[0].Strikes, restart] };
+
+        var outcome = await Simulating.PlayScriptAsync(script with { Episodes = [episode] });
+
+        outcome.Violation.ShouldBeNull(outcome.Told());
+        outcome.Excuses.Contains(Excuse.CutOffWorker).ShouldBe(isCordoned, outcome.Told());
+
+        string Restart(Scene scene, Random _)
+        {
+            var worker = scene.World.Nodes().Single(node => Traffic.BrokenPart(node) is not null);
+            var place = new RestartQueue.Place("other", worker.Name, scene.Now.AddSeconds(-secondsAgo), scene.Now.AddMinutes(1));
+            var reservations = scene.Host.Services.GetRequiredService<ReservationBook>();
+            reservations.Change<List<RestartQueue.Place>>(new(scene.Name, ReservationKinds.Restarts), _ => [place]);
+            return $"Another run restarts flanneld on '{worker.Name}'.";
+        }
     }
 
     private static async Task PlayAsync(string episodes, params string[] remedies)

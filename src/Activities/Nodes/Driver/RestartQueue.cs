@@ -20,7 +20,7 @@ internal sealed class RestartQueue(ClusterScope scope)
     /// <summary>An attempt may take this long in real time, even in a fast rehearsal.</summary>
     private static readonly TimeSpan SlowAttempt = TimeSpan.FromSeconds(10);
 
-    private static readonly TimeSpan PatienceOfRecovery = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan UsualRestart = TimeSpan.FromSeconds(30);
 
     private readonly ReservationBook _reservations = scope.Service<ReservationBook>();
     private readonly ReservationKey _key = new(scope.Cluster, ReservationKinds.Restarts);
@@ -47,6 +47,10 @@ internal sealed class RestartQueue(ClusterScope scope)
         return sockets.Contains($"\"{StaticPods.KubeProxy}\"", StringComparison.Ordinal)
             || ListeningPort.Find(sockets, [KubeProxyPort]) is not null;
     }
+
+    /// <summary>The nodes whose restart has just begun, in any run.</summary>
+    public List<string> Restarting() =>
+        [.. from place in _reservations.Find<List<Place>>(_key) ?? [] where !IsSlow(place) select place.Node];
 
     /// <summary>Null if the node has a place, or one is free. It asks no node.</summary>
     public Progress? WaitForPlace(string node) => WaitAmong(Read(), node);
@@ -98,8 +102,9 @@ internal sealed class RestartQueue(ClusterScope scope)
     }
 
     private async Task<bool> IsOverdueAsync(Place place, bool isUrgent) =>
-        Now - place.TakenAt > scope.Tempo.ToReal(PatienceOfRecovery)
-        && (isUrgent || (await scope.FootprintAsync()).IsRecovery);
+        IsSlow(place) && (isUrgent || (await scope.FootprintAsync()).IsRecovery);
+
+    private bool IsSlow(Place place) => Now - place.TakenAt > scope.Tempo.ToReal(UsualRestart);
 
     private async Task<Progress?> WaitForProgramsAsync(INode node, IReadOnlyList<StaticPod> pods)
     {
@@ -154,5 +159,5 @@ internal sealed class RestartQueue(ClusterScope scope)
     /// <summary>The runs that restart nodes exclude each other, so other places are left from a cancel.</summary>
     private List<Place> OfRun(List<Place>? stored) => stored?.FindAll(place => place.Run == scope.Run) ?? [];
 
-    private sealed record Place(string Run, string Node, DateTimeOffset TakenAt, DateTimeOffset ExpiresAt);
+    internal sealed record Place(string Run, string Node, DateTimeOffset TakenAt, DateTimeOffset ExpiresAt);
 }

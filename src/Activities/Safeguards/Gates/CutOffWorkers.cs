@@ -1,3 +1,4 @@
+using Masterplan.Activities.Driver;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Kubernetes;
@@ -19,6 +20,8 @@ internal static class CutOffWorkers
         if (baseline.Cordoned.Count == 0 && !baseline.Problems.Any(Baseline.CutsOff))
             return;
 
+        var queue = new RestartQueue(scope);
+        var restarting = queue.Restarting();
         var snapshot = await ProbeAsync(scope);
         await Baseline.ForgetHealedAsync(scope, Conditions.Of(snapshot));
         var cutOff = In(snapshot);
@@ -27,6 +30,10 @@ internal static class CutOffWorkers
         // From now on, the cordon of the drained node belongs to its drain.
         await Baseline.ChangeAsync(scope, stored => stored with { Cordoned = [.. stored.Cordoned.Except([drained])] });
         await ReleaseAsync(scope, [.. baseline.Cordoned.Except([drained, .. cutOff.Keys])]);
+
+        // A worker is cut off for a moment while another run restarts its programs.
+        foreach (var worker in restarting.Union(queue.Restarting()))
+            cutOff.Remove(worker);
         await CordonAsync(scope, cutOff);
     }
 

@@ -59,6 +59,9 @@ public sealed record ActiveRun(string Id, string Workflow, RunPace Pace, IReadOn
     /// </summary>
     internal bool IsQuiet { get => field || Pace != RunPace.Working; init; }
 
+    /// <summary>Whether the run has halted in the step that stops all etcd members for a restore.</summary>
+    internal bool IsStoppingEtcd { get; init; }
+
     internal bool IsUsers => Footprint.Reach == Reach.Undeclared;
 
     internal bool Does(Duties any) => Footprint.Does(any);
