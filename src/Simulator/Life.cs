@@ -27,6 +27,7 @@ internal sealed class Life
         _windows = new(scene);
         _recovery = new(scene, _pacer, _windows);
         scene.Runs.Stopped += Describe;
+        scene.Runs.Stopped += _recovery.NoteStop;
         scene.Setup.Tally.Follow(scene.Runs);
         _safety.Changed += new Serving(scene).Check;
         var requests = new Requests(scene);

@@ -21,7 +21,14 @@ internal sealed class Recovery(Scene scene, Pacer pacer, CalendarWork windows)
     private readonly Attention _attention = new(scene);
     private DateTimeOffset _lastRest;
     private DateTimeOffset _calmSince;
+    private DateTimeOffset? _faultAtReboots;
     private int _calmVisits;
+
+    public void NoteStop(WatchedRun run, string outcome)
+    {
+        if (run.Workflow == WorkflowIds.Maintenance && outcome == "suspended" && Illness.Of(scene).Count > 0)
+            _faultAtReboots = scene.Now;
+    }
 
     /// <summary>
     /// Returns when nothing is left to do. The kinds are those of the events since the last rest.
@@ -120,11 +127,11 @@ internal sealed class Recovery(Scene scene, Pacer pacer, CalendarWork windows)
     }
 
     /// <summary>
-    /// Only a person can say whether an update has killed a machine, and a notification calls that person.
-    /// Without a failed machine, nothing excuses the stop.
+    /// Only a person can say whether an update has caused a fault, and a notification calls that person.
+    /// Without a failed machine or a fault at a gate, nothing excuses the stop.
     /// </summary>
     private bool IsUpdateStopped() =>
-        scene.Injuries.Last >= _lastRest
+        (scene.Injuries.Last >= _lastRest || _faultAtReboots >= _lastRest)
         && scene.Internet.OpenProblems.Any(notice => notice.Cause == $"cluster/{scene.Name}/os-update")
         && scene.World.Nodes().Any(node => node.WaitsForReboot);
 

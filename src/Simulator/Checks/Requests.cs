@@ -21,6 +21,7 @@ internal sealed class Requests
 
     private readonly Scene _scene;
     private readonly Dictionary<string, RunPreview> _plans = new(StringComparer.Ordinal);
+    private readonly Dictionary<Guid, DateTimeOffset> _stoppedRouting = [];
     private HashSet<Guid> _following = [];
     private HashSet<Guid> _accepting = [];
     private HashSet<Guid> _routing = [];
@@ -69,7 +70,17 @@ internal sealed class Requests
     {
         var routing = workers.Where(node => node.Machine.Network.RoutesServices).Select(node => node.Id).ToList();
         _routing = [.. _routing.Intersect(workers.Select(node => node.Id)), .. routing];
-        if (routing.Count == 0 && _routing.Count > _scene.Plan.Spec.Maintenance.MaxUnavailable)
+        routing.ForEach(worker => _stoppedRouting.Remove(worker));
+        foreach (var worker in _routing.Except(routing))
+            _stoppedRouting.TryAdd(worker, _scene.Now);
+
+        var allowed = _scene.Plan.Spec.Maintenance.MaxUnavailable;
+        if (routing.Count > 0 || _routing.Count <= allowed || _scene.Runs.Active.Count == 0)
+            return;
+
+        var began = _scene.Runs.Active.Min(run => run.Began);
+        var restarted = _routing.Count(worker => _stoppedRouting[worker] >= began);
+        if (!_scene.Excuses.Allow(Excuse.AlreadyDown, restarted <= allowed && _scene.Runs.Has(WorkflowIds.Recovery)))
             Fail("No worker routes requests to Services, because all restart their programs at once.");
     }
 

@@ -61,7 +61,8 @@ internal sealed class Traffic
         var named = status.Conditions
             .Where(condition => condition.IsFalse && condition.Key.StartsWith("traffic/", StringComparison.Ordinal))
             .Where(condition => condition.Key == fault.Key || condition.Node is not null)
-            .Select(condition => condition.Key);
+            .Select(condition => condition.Key)
+            .Except(FurtherFaults(scene));
         var keys = string.Join(" and ", named.DefaultIfEmpty("no cause"));
         var isUnchanged = IsCalm() && Faults(scene).Contains(fault) && expected.SetEquals(Expected());
         if (isUnchanged && !expected.SetEquals(named))
@@ -113,15 +114,21 @@ internal sealed class Traffic
 
     private static bool IsSpoiled(NodeState node) => node.Machine.Network.HasBrokenVersion || node.Machine.Network.NotForwarding.Any();
 
-    public static string? BrokenPart(NodeState node)
+    public static string? BrokenPart(NodeState node) => BrokenParts(node).FirstOrDefault();
+
+    /// <summary>A node's first fault may hide these, but it is no mistake to name them.</summary>
+    private static IEnumerable<string> FurtherFaults(Scene scene) =>
+        scene.World.Nodes().SelectMany(node => BrokenParts(node).Skip(1).Select(part => $"traffic/{part}/{node.Name}"));
+
+    private static IEnumerable<string> BrokenParts(NodeState node)
     {
         var network = node.Machine.Network;
-        if (IsSpoiled(node) || network.Has(NetworkFault.LostRoutes) || network.Has(NetworkFault.DroppedVxlan))
-            return "pod-network";
-        if (network.Has(NetworkFault.LostTunnel) && network.WireGuard.DropsPlainText)
-            return "pod-network";
+        var lacksTunnel = network.Has(NetworkFault.LostTunnel) && network.WireGuard.DropsPlainText;
+        if (IsSpoiled(node) || lacksTunnel || network.Has(NetworkFault.LostRoutes) || network.Has(NetworkFault.DroppedVxlan))
+            yield return "pod-network";
         if (network.Has(NetworkFault.SmallMtu))
-            return "mtu";
-        return network.Has(NetworkFault.LostServiceRules) ? "kube-proxy" : null;
+            yield return "mtu";
+        if (network.Has(NetworkFault.LostServiceRules))
+            yield return "kube-proxy";
     }
 }

@@ -288,6 +288,18 @@ public sealed class RegressionTests
 
     [Fact]
     [Trait("Length", "long")]
+    public Task A_member_that_a_suspended_recovery_waits_for_gets_a_remedy() => Script
+        .Of(masters: 3, "backup; masters-lost#22 etcd-stops#1@30", moreSpec: "")
+        .ShouldReachAsync("stops infra-etcd | is suspended | Repair the unit | cluster-recovery has succeeded");
+
+    [Fact]
+    [Trait("Length", "long")]
+    public Task The_remedy_restarts_reboots_that_a_failed_health_check_has_stopped() => Script
+        .Of(masters: 1, "maintenance application-fails@3 cancel@waiting", Shop)
+        .ShouldReachAsync("did not pass the gate | was cancelled | --retry-update");
+
+    [Fact]
+    [Trait("Length", "long")]
     public Task The_paused_part_of_an_apply_gets_a_remedy() => Script
         .Of(masters: 1, "apply#1 pause#2@3", moreSpec: "")
         .ShouldReachAsync("for the run of cluster-bootstrap | runs resume | cluster-apply has succeeded");
