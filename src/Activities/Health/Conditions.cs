@@ -88,9 +88,12 @@ internal static class Conditions
             return isAtNode && !run.IsQuiet;
 
         var isEtcd = condition.Part == "etcd";
+        var isOfControlPlane = isEtcd || StaticPods.ControlPlane.Contains(condition.Part);
         return run.Footprint.Reach switch
         {
             Reach.Alone or Reach.Final => true,
+            // A failed repair repeats every hour, and could hide the fault from each hourly check.
+            Reach.Disruptive when isOfControlPlane && run.Does(Duties.RepairWorkers) => false,
             Reach.Disruptive when run.Pace == RunPace.Halted => isEtcd && isAtNode,
             Reach.Disruptive => isAtNode || !run.IsQuiet || ChangesMasters(),
             // Such a run takes the lock only to defragment, and each member is silent during its turn.
@@ -100,7 +103,7 @@ internal static class Conditions
 
         // One long step changes masters under the lock, without a child run that would name its node.
         bool ChangesMasters() =>
-            (isEtcd || StaticPods.ControlPlane.Contains(condition.Part))
+            isOfControlPlane
             && run.BusyNodes.Count == 0
             && lockOwner is not null
             && DisruptionLock.IsOf(run.Id, lockOwner);

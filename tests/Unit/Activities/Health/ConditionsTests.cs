@@ -96,6 +96,14 @@ public sealed class ConditionsTests
         Conditions.Of(snapshot).ShouldContain(condition => condition.HarmsHealth);
     }
 
+    [Fact]
+    public void The_repair_of_a_worker_explains_no_stopped_member()
+    {
+        var repair = new ActiveRun("1", "", RunPace.Working, []) { Footprint = Footprint.Routine with { Duties = Duties.RepairWorkers } };
+
+        (Sound.WithSilentMembers("infra", "2") with { Runs = [repair] }).Keys().ShouldBe("etcd/infra/demo-master-2");
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
