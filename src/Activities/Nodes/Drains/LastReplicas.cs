@@ -40,6 +40,10 @@ internal sealed class LastReplicas(ClusterScope scope, KubernetesApi api, LastRe
         var mustStop = false;
         foreach (var (pod, replicas) in last)
         {
+            // No successor starts before the other pods here are evicted, which a budget may refuse.
+            if (serving[replicas.Id].Count() > 1)
+                AwaitedWorkloads.TimerOf(scope.Context, replicas.Id).Reset();
+
             var (cause, isOverdue) = await AwaitedWorkloads.ExplainAsync(scope, api, replicas);
             kept[pod] = Reason(replicas.Id, cause);
             mustStop |= isOverdue;
