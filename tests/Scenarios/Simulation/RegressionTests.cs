@@ -300,6 +300,21 @@ public sealed class RegressionTests
 
     [Fact]
     [Trait("Length", "long")]
+    public Task A_drain_names_the_budget_that_holds_all_replicas_on_its_node() => Script
+        .WithTwoWorkers("load#1; own-drain#1; own-reboot budget-blocks@before")
+        .ShouldReachAsync("allows no eviction | may not leave | own-reboot has succeeded");
+
+    [Fact]
+    [Trait("Length", "long")]
+    public Task A_webhook_for_Secrets_is_tested_although_no_Secret_can_be_read()
+    {
+        var script = WithLateOperator(masters: 3, "key-damaged#1 webhook-broken");
+        var withSecret = script.Spec with { AddOns = script.Spec.AddOns with { MetricsServer = true } };
+        return (script with { Spec = withSecret }).ShouldReachAsync("A webhook blocks writes | The operator runs");
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
     public Task The_paused_part_of_an_apply_gets_a_remedy() => Script
         .Of(masters: 1, "apply#1 pause#2@3", moreSpec: "")
         .ShouldReachAsync("for the run of cluster-bootstrap | runs resume | cluster-apply has succeeded");

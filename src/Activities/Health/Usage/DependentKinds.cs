@@ -115,25 +115,42 @@ internal sealed class DependentKinds(UsageProbe probe, CancellationToken token)
     {
         foreach (var kind in await VersionsOfAsync(trial))
         {
-            DryWrite? write = null;
-            try
-            {
-                write = kind.WriteFor(trial, await FindObjectAsync(trial, kind));
-                if (write?.NewObject is { } item)
-                    await Api.ValidateAsNewAsync(write.Path, item, token);
-                else if (write is not null)
-                    await Api.ValidateUnchangedAsync(write.Path, token);
-            }
-            catch (KubernetesException refusal) when (refusal.Answer is not null)
-            {
-                var error = UsageError.Of(refusal);
-                var fault = write is null ? KindFaults.OfRead(trial, error) : KindFaults.OfWrite(trial, error, write.IsBare);
-                if (fault is not null)
-                    return fault;
-            }
+            if (await TryAsync(trial, kind) is { } fault)
+                return fault;
         }
 
         return null;
+    }
+
+    private async Task<TrafficPath?> TryAsync(KindTrial trial, ServedKind kind)
+    {
+        JsonObject? existing = null;
+        try
+        {
+            existing = await FindObjectAsync(trial, kind);
+        }
+        catch (KubernetesException refusal) when (refusal.Answer is not null)
+        {
+            // After any other error, such as a Secret that cannot be decrypted, a new object still tests the webhook.
+            if (KindFaults.OfRead(trial, UsageError.Of(refusal)) is { } fault)
+                return fault;
+        }
+
+        if (kind.WriteFor(trial, existing) is not { } write)
+            return null;
+
+        try
+        {
+            if (write.NewObject is { } item)
+                await Api.ValidateAsNewAsync(write.Path, item, token);
+            else
+                await Api.ValidateUnchangedAsync(write.Path, token);
+            return null;
+        }
+        catch (KubernetesException refusal) when (refusal.Answer is not null)
+        {
+            return KindFaults.OfWrite(trial, UsageError.Of(refusal), write.IsBare);
+        }
     }
 
     /// <summary>An object in the trial's namespace comes first, because the webhook may leave others out.</summary>
