@@ -109,6 +109,9 @@ public sealed class SignInTests(Chromium chromium) : IAsyncDisposable
         runs.StatusCode.ShouldBe(HttpStatusCode.OK);
 
         await UseAsync(Working);
+        // Only a sign-in tries a refused secret again, because providers limit failed logins.
+        if (cause == "invalid_client")
+            (await SignInAsync("ada")).ShouldBeNull();
         await UntilProbeSaysAsync("\"ready\"");
     }
 
