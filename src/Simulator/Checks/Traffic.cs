@@ -62,7 +62,7 @@ internal sealed class Traffic
             .Where(condition => condition.IsFalse && condition.Key.StartsWith("traffic/", StringComparison.Ordinal))
             .Where(condition => condition.Key == fault.Key || condition.Node is not null)
             .Select(condition => condition.Key)
-            .Except(FurtherFaults(scene));
+            .Except(FurtherFaults(scene).Except(expected));
         var keys = string.Join(" and ", named.DefaultIfEmpty("no cause"));
         var isUnchanged = IsCalm() && Faults(scene).Contains(fault) && expected.SetEquals(Expected());
         if (isUnchanged && !expected.SetEquals(named))
