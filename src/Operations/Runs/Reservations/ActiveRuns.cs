@@ -280,7 +280,7 @@ internal sealed class ActiveRuns(
 
     private async Task<bool> IsStoppingEtcdAsync(List<WorkflowInstance> unfinished, CancellationToken cancellationToken)
     {
-        foreach (var restore in unfinished.Where(member => member.DefinitionId == WorkflowIds.Restore))
+        foreach (var restore in unfinished.Where(member => member.Does(Duties.RestoreData)))
         {
             var steps = await instances.ExecutionsAsync(restore.Id, isCompleted: false, cancellationToken: cancellationToken);
             if (steps.Any(step => step.ActivityType == $"Masterplan.{nameof(RestoreEtcd)}"))
