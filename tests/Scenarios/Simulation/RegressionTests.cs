@@ -338,6 +338,12 @@ public sealed class RegressionTests
         .Of(masters: 1, "backup; restore masters-lost@32", moreSpec: "")
         .ShouldReachAsync("1 of 1 masters dies | is suspended | cluster-restore has succeeded");
 
+    [Fact]
+    [Trait("Length", "long")]
+    public Task A_disk_that_a_cancelled_bootstrap_has_left_is_reported_and_replaced() => Script
+        .Of(masters: 1, "ingress-address; ingress-address cancel@17")
+        .ShouldReachAsync("was cancelled | differs from its spec | The operator runs `masterplan bootstrap | machine is lost");
+
     /// <summary>With this seed, the first visit is more than four hours after the fault.</summary>
     private static History WithLateOperator(int masters, string episodes) =>
         Script.Of(masters, episodes, moreSpec: "") with { Seed = 2 };
