@@ -344,6 +344,12 @@ public sealed class RegressionTests
         .Of(masters: 1, "ingress-address; ingress-address cancel@17")
         .ShouldReachAsync("was cancelled | differs from its spec | The operator runs `masterplan bootstrap | machine is lost");
 
+    [Fact]
+    [Trait("Length", "long")]
+    public Task A_rotation_restarts_no_master_beside_one_that_a_suspended_run_has_drained() =>
+        WithLateOperator(masters: 3, "own-runbook#864353502 rotation@2 etcd-stops#721177441@35")
+            .ShouldReachAsync("suspended at 'Reboot node' | has drained 'demo-master-1' | cluster-rotation has succeeded");
+
     /// <summary>With this seed, the first visit is more than four hours after the fault.</summary>
     private static History WithLateOperator(int masters, string episodes) =>
         Script.Of(masters, episodes, moreSpec: "") with { Seed = 2 };

@@ -17,6 +17,7 @@ internal static class Arbiter
         Request.WorkWithoutLock work => WorkWithoutLock(work, situation),
         Request.ExpectLock expect => ExpectLock(expect, situation),
         Request.Drain drain => Drain(drain, situation),
+        Request.RestartMaster restart => RestartMaster(restart, situation),
         Request.Repair repair => Repair(repair, situation),
         Request.Disrupt disrupt => Disrupt(disrupt, situation),
         Request.CleanUp cleanup => CleanUp(cleanup, situation),
@@ -176,6 +177,20 @@ internal static class Arbiter
         var rule = isMaster ? "Masters are drained one at a time" : $"maintenance.maxUnavailable is {limit}";
         var names = string.Join(", ", drained.Select(node => $"'{node}'"));
         return new($"The drain of '{drain.Node}' waits for the return of {names}. {rule}");
+    }
+
+    /// <summary>The lock of an idle run expires, but its drained master stays out of service. Only routine work waits for that.</summary>
+    private static Verdict RestartMaster(Request.RestartMaster restart, Situation situation)
+    {
+        if (situation.Find(restart.Run)?.Footprint is { } own && (own.IsRecovery || !own.Needs.HasFlag(Parts.Turn)))
+            return Verdict.Yes;
+
+        var waits =
+            from drain in situation.Drains
+            where drain.Node != restart.Node && situation.Masters.Contains(drain.Node)
+            join run in situation.Except(restart.Run) on drain.Run equals run.Id
+            select Verdict.WaitFor(run, $"has drained '{drain.Node}'. Masters are changed one at a time");
+        return waits.FirstOrDefault(Verdict.Yes);
     }
 
     /// <summary>A halted run may wait for this very repair, so it prevents none.</summary>

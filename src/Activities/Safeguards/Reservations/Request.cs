@@ -27,6 +27,9 @@ internal abstract record Request
     /// <summary>May this run drain a node that is in service?</summary>
     public sealed record Drain(string Run, string Node) : Request;
 
+    /// <summary>May this run restart the working control plane of a master?</summary>
+    public sealed record RestartMaster(string Run, string Node) : Request;
+
     /// <summary>May a repair restart this node, or even replace its machine?</summary>
     public sealed record Repair(string Run, string Node, bool Replaces) : Request;
 

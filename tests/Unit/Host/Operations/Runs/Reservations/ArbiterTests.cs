@@ -228,6 +228,24 @@ public sealed class ArbiterTests
     }
 
     [Theory]
+    [InlineData("cluster-rotation", "master", "2", false)]
+    [InlineData("cluster-bootstrap", "master", "2", false)]
+    [InlineData("encryption-key-rotation", "master", "2", false)]
+    [InlineData("cluster-rotation", "master-2", "2", true)]
+    [InlineData("cluster-rotation", "worker-1", "2", true)]
+    [InlineData("cluster-rotation", "master", "1", true)]
+    [InlineData("cluster-rotation", "master", "ended", true)]
+    [InlineData("certificate-renewal", "master", "2", true)]
+    [InlineData("master-replace", "master", "2", true)]
+    [InlineData("cluster-rollback", "master", "2", true)]
+    public void Routine_work_restarts_no_master_beside_a_drained_one(string workflow, string drained, string drainedBy, bool begins)
+    {
+        var runs = Of(Run("1", workflow, RunPace.Working, []), Run("2", "runbook", RunPace.Halted, []));
+        var situation = runs with { Drains = [new(drained, drainedBy, Monday)] };
+        Arbiter.Decide(new Request.RestartMaster("1", "master-2"), situation).IsYes.ShouldBe(begins);
+    }
+
+    [Theory]
     [InlineData(0, null, false)]
     [InlineData(0, -1, false)]
     [InlineData(0, 0, true)]
