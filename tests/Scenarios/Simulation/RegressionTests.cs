@@ -350,6 +350,13 @@ public sealed class RegressionTests
         WithLateOperator(masters: 3, "own-runbook#864353502 rotation@2 etcd-stops#721177441@35")
             .ShouldReachAsync("suspended at 'Reboot node' | has drained 'demo-master-1' | cluster-rotation has succeeded");
 
+    /// <summary>With this seed, a budget demands both replicas of an application.</summary>
+    [Fact]
+    [Trait("Length", "long")]
+    public Task The_plan_of_an_upgrade_expects_it_to_restore_the_rules_of_kube_proxy() =>
+        (Script.WithTwoWorkers("backup; upgrade service-rules-lost#1@before") with { Seed = 270105144 })
+            .ShouldReachAsync("loses the rules of kube-proxy | cluster-upgrade has succeeded");
+
     /// <summary>With this seed, the first visit is more than four hours after the fault.</summary>
     private static History WithLateOperator(int masters, string episodes) =>
         Script.Of(masters, episodes, moreSpec: "") with { Seed = 2 };

@@ -1,6 +1,7 @@
 using k8s.Models;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
@@ -17,7 +18,7 @@ internal sealed class DrainPreview
     private readonly List<PlannedDrain> _drains = [];
     private bool _mayAllFail = true;
     private ClusterScope? _first;
-    private Task<IReadOnlyDictionary<string, string>>? _cutOff;
+    private Task<IReadOnlyDictionary<string, CutOff>>? _cutOff;
 
     /// <summary>How many nodes are away together.</summary>
     public int AtOnce { get; set; } = 1;
@@ -107,10 +108,9 @@ internal sealed class DrainPreview
             return [];
 
         var present = await FutureCluster.PresentAsync(scope, api);
-        var cutOff = _cutOff is null ? [] : (await _cutOff).Keys;
-        foreach (var worker in cutOff)
+        foreach (var (worker, cutOff) in _cutOff is null ? [] : (await _cutOff).ToList())
         {
-            var meanwhile = IsRenewed(scope, worker)
+            var meanwhile = IsRepaired(scope, worker, cutOff)
                 ? _drains.TakeWhile(drain => drain.Node != worker)
                 : _drains.Where(drain => drain.Node != worker);
             foreach (var drain in meanwhile)
@@ -148,10 +148,14 @@ internal sealed class DrainPreview
         }
     }
 
-    /// <summary>A reboot or a new machine usually repairs a worker that is cut off. An upgrade does not.</summary>
-    private static bool IsRenewed(ClusterScope scope, string worker) =>
-        scope.Preview!.GetsNewMachine(worker)
-        || scope.Preview.Changes.Any(change => change.Data.Verb == Verbs.Reboot && change.Data.Name == worker);
+    /// <summary>A reboot or a new machine usually repairs a worker that is cut off. An upgrade repairs only kube-proxy.</summary>
+    private static bool IsRepaired(ClusterScope scope, string worker, CutOff cutOff) =>
+        scope.Preview!.GetsNewMachine(worker) || scope.Preview.Changes.Any(change => change.Data switch
+        {
+            { Verb: Verbs.Reboot } => change.Data.Name == worker,
+            { Verb: Verbs.Restart, Name: StaticPods.KubeProxy } => change.Data.Node == worker && cutOff.IsOnlyOfKubeProxy,
+            _ => false,
+        });
 
     /// <summary>No drain evicts their pods, but their last node may go.</summary>
     private static async Task ReportDaemonSetsAsync(
@@ -204,9 +208,9 @@ internal sealed class DrainPreview
             _cutOff ??= scope.Service<IGate>().FindCutOffAsync(scope);
 
         var others = (await _cutOff).Where(worker => worker.Key != drained);
-        foreach (var (worker, warning) in others.Where(worker => !scope.Preview!.Warnings.Contains(worker.Value)))
+        foreach (var (worker, cutOff) in others.Where(worker => !scope.Preview!.Warnings.Contains(worker.Value.Warning)))
         {
-            scope.Warn(warning);
+            scope.Warn(cutOff.Warning);
             if (await api.NodeAsync(worker, scope.CancellationToken) is { } node && !node.IsCordoned())
                 await scope.ListAsync(Cordon.Adding(worker), Cordon.Removing(worker));
         }

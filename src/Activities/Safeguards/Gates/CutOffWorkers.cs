@@ -1,9 +1,11 @@
 using Masterplan.Activities.Driver;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
+using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Gates;
@@ -11,8 +13,8 @@ namespace Masterplan.Activities.Gates;
 /// <summary>Keeps pods away from workers that are Ready, but whose traffic does not pass.</summary>
 internal static class CutOffWorkers
 {
-    /// <summary>Each with a warning. Empty if all workers are cut off, because pods have no better place then.</summary>
-    public static async Task<Dictionary<string, string>> FindAsync(ClusterScope scope) => In(await ProbeAsync(scope));
+    /// <summary>Empty if all workers are cut off, because pods have no better place then.</summary>
+    public static async Task<Dictionary<string, CutOff>> FindAsync(ClusterScope scope) => In(await ProbeAsync(scope));
 
     /// <summary>Probes again, because the run may have fixed a worker.</summary>
     public static async Task CordonAsync(ClusterScope scope, Baseline baseline, string drained)
@@ -53,21 +55,23 @@ internal static class CutOffWorkers
     private static Task<ClusterSnapshot> ProbeAsync(ClusterScope scope) =>
         new ClusterObserver(scope.Until(scope.CancellationToken)).TakeAsync(SnapshotParts.Nodes | SnapshotParts.Traffic);
 
-    private static Dictionary<string, string> In(ClusterSnapshot snapshot)
+    private static Dictionary<string, CutOff> In(ClusterSnapshot snapshot)
     {
         var cutOff = Among(snapshot.Plan, Conditions.Of(snapshot));
         var others = snapshot.Plan.Workers.Select(worker => worker.Name).Except(cutOff.Keys);
         return others.Any(snapshot.IsReady) ? cutOff : [];
     }
 
-    private static Dictionary<string, string> Among(ClusterPlan plan, IEnumerable<Condition> conditions) => conditions
+    private static Dictionary<string, CutOff> Among(ClusterPlan plan, IEnumerable<Condition> conditions) => conditions
         .Where(fault => Baseline.CutsOff(fault) && plan.FindNode(fault.Node ?? "")?.Role == NodeRole.Worker)
-        .DistinctBy(fault => fault.Node)
-        .ToDictionary(fault => fault.Node!, fault => $"'{fault.Node}' is cut off, so the run keeps new pods away from it. {fault.Text}");
+        .GroupBy(fault => fault.Node!)
+        .ToDictionary(faults => faults.Key, faults => new CutOff(
+            $"'{faults.Key}' is cut off, so the run keeps new pods away from it. {faults.First().Text}",
+            faults.All(fault => fault.Part == TrafficParts.KubeProxy)));
 
-    private static async Task CordonAsync(ClusterScope scope, Dictionary<string, string> workers)
+    private static async Task CordonAsync(ClusterScope scope, Dictionary<string, CutOff> workers)
     {
-        foreach (var (name, warning) in workers)
+        foreach (var (name, cutOff) in workers)
         {
             var api = await scope.AnyApiServerAsync();
             if (await api.NodeAsync(name, scope.CancellationToken) is not { } node || node.IsCordoned())
@@ -75,7 +79,7 @@ internal static class CutOffWorkers
 
             await Baseline.ChangeAsync(scope, stored => stored with { Cordoned = [.. stored.Cordoned.Union([name])] });
             await Cordon.AddAsync(scope, api, node);
-            scope.Warn(warning);
+            scope.Warn(cutOff.Warning);
         }
     }
 }

@@ -56,7 +56,7 @@ internal sealed class Gate : IGate
         return Progress.Done;
     }
 
-    public async Task<IReadOnlyDictionary<string, string>> FindCutOffAsync(ClusterScope scope) =>
+    public async Task<IReadOnlyDictionary<string, CutOff>> FindCutOffAsync(ClusterScope scope) =>
         await AppliesAsync(scope) ? await CutOffWorkers.FindAsync(scope) : [];
 
     /// <summary>Looks once at nodes that have changed while they were in service.</summary>

@@ -15,6 +15,9 @@ internal interface IGate
     /// <summary>Also cordons the other workers that are cut off. Done once the drain may begin.</summary>
     Task<Progress> PrepareDrainAsync(ClusterScope scope, string node);
 
-    /// <summary>The workers that a drain would cordon, each with a warning that names its fault.</summary>
-    Task<IReadOnlyDictionary<string, string>> FindCutOffAsync(ClusterScope scope);
+    /// <summary>The workers that a drain would cordon.</summary>
+    Task<IReadOnlyDictionary<string, CutOff>> FindCutOffAsync(ClusterScope scope);
 }
+
+/// <summary>Why a worker is cut off. The warning names its first fault.</summary>
+internal sealed record CutOff(string Warning, bool IsOnlyOfKubeProxy);

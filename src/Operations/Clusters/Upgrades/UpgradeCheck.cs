@@ -27,7 +27,7 @@ internal sealed class UpgradeCheck(IServiceProvider services, ClusterRegistry re
         await services.GetRequiredService<SettingsReview>().AddToAsync(report, plan, version, cancellationToken);
 
         var faults = report.VersionFaults.Select(fault => fault.ToString());
-        List<string> findings = [.. faults, .. report.Obstacles, .. report.Warnings, .. cutOff.Values];
+        List<string> findings = [.. faults, .. report.Obstacles, .. report.Warnings, .. cutOff.Values.Select(one => one.Warning)];
         if (await disruptionLock.FindAsync(cluster, cancellationToken) is { } holding)
             findings.Add($"Run '{holding.Owner}' holds the disruption lock, for {holding.Purpose}.");
 
