@@ -16,10 +16,7 @@ public static class Cordon
         if (await HoldsAsync(scope, node))
             return;
 
-        var patch = Patch(true, scope.Run);
-        await scope.ChangeAsync(
-            [Adding(name)],
-            () => api.PatchAsync($"/api/v1/nodes/{name}", patch, scope.CancellationToken));
+        await scope.ChangeAsync([Adding(name)], () => TryAddAsync(scope, api, node), isMade => isMade);
     }
 
     public static async Task<bool> RemoveAsync(
@@ -31,6 +28,19 @@ public static class Cordon
         var patch = OutOfService.Remove(Patch(false, null), node);
         await api.PatchAsync($"/api/v1/nodes/{node.Metadata.Name}", patch, cancellationToken);
         return true;
+    }
+
+    /// <summary>False if somebody else was faster. Without the resourceVersion, their cordon would become ours to remove.</summary>
+    private static async Task<bool> TryAddAsync(ClusterScope scope, KubernetesApi api, V1Node node)
+    {
+        var patch = Patch(true, scope.Run);
+        patch["metadata"]!["resourceVersion"] = node.ResourceVersion();
+        if (await api.TryPatchAsAsync(KubernetesApi.FieldManager, $"/api/v1/nodes/{node.Name()}", patch, scope.CancellationToken))
+            return true;
+
+        return await api.NodeAsync(node.Name(), scope.CancellationToken) is { } changed
+            && !await HoldsAsync(scope, changed)
+            && await TryAddAsync(scope, api, changed);
     }
 
     /// <summary>
