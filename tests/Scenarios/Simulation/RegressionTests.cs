@@ -344,11 +344,13 @@ public sealed class RegressionTests
         .Of(masters: 1, "ingress-address; ingress-address cancel@17")
         .ShouldReachAsync("was cancelled | differs from its spec | The operator runs `masterplan bootstrap | machine is lost");
 
-    [Fact]
+    [Theory]
     [Trait("Length", "long")]
-    public Task A_rotation_restarts_no_master_beside_one_that_a_suspended_run_has_drained() =>
-        WithLateOperator(masters: 3, "own-runbook#864353502 rotation@2 etcd-stops#721177441@35")
-            .ShouldReachAsync("suspended at 'Reboot node' | has drained 'demo-master-1' | cluster-rotation has succeeded");
+    [InlineData("rotation", 35, "cluster-rotation")]
+    [InlineData("renew", 45, "certificate-renewal")]
+    public Task No_master_restarts_beside_one_that_a_suspended_run_has_drained(string operation, int step, string workflow) =>
+        WithLateOperator(masters: 3, $"own-runbook#864353502 {operation}@2 etcd-stops#721177441@{step}")
+            .ShouldReachAsync($"suspended at 'Reboot node' | has drained 'demo-master-1' | {workflow} has succeeded");
 
     /// <summary>With this seed, a budget demands both replicas of an application.</summary>
     [Fact]

@@ -182,13 +182,17 @@ internal static class Arbiter
     /// <summary>The lock of an idle run expires, but its drained master stays out of service. Only routine work waits for that.</summary>
     private static Verdict RestartMaster(Request.RestartMaster restart, Situation situation)
     {
-        if (situation.Find(restart.Run)?.Footprint is { } own && (own.IsRecovery || !own.Needs.HasFlag(Parts.Turn)))
+        var own = situation.Find(restart.Run)?.Footprint ?? Footprint.Routine;
+        if (own.IsRecovery || own.RecoversMasters)
             return Verdict.Yes;
 
+        // Certificates must not expire because of a suspended reboot that nobody attends.
+        var passesReboots = !own.Needs.HasFlag(Parts.Turn);
         var waits =
             from drain in situation.Drains
             where drain.Node != restart.Node && situation.Masters.Contains(drain.Node)
             join run in situation.Except(restart.Run) on drain.Run equals run.Id
+            where !passesReboots || !run.BusyNodes.Any(node => node.Name == drain.Node && node.KeepsFiles)
             select Verdict.WaitFor(run, $"has drained '{drain.Node}'. Masters are changed one at a time");
         return waits.FirstOrDefault(Verdict.Yes);
     }

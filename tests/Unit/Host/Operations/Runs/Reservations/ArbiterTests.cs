@@ -235,13 +235,23 @@ public sealed class ArbiterTests
     [InlineData("cluster-rotation", "worker-1", "2", true)]
     [InlineData("cluster-rotation", "master", "1", true)]
     [InlineData("cluster-rotation", "master", "ended", true)]
-    [InlineData("certificate-renewal", "master", "2", true)]
+    [InlineData("certificate-renewal", "master", "2", false)]
     [InlineData("master-replace", "master", "2", true)]
     [InlineData("cluster-rollback", "master", "2", true)]
     public void Routine_work_restarts_no_master_beside_a_drained_one(string workflow, string drained, string drainedBy, bool begins)
     {
         var runs = Of(Run("1", workflow, RunPace.Working, []), Run("2", "runbook", RunPace.Halted, []));
         var situation = runs with { Drains = [new(drained, drainedBy, Monday)] };
+        Arbiter.Decide(new Request.RestartMaster("1", "master-2"), situation).IsYes.ShouldBe(begins);
+    }
+
+    [Theory]
+    [InlineData("certificate-renewal", true)]
+    [InlineData("cluster-rotation", false)]
+    public void Only_a_renewal_passes_a_suspended_reboot_of_a_master(string workflow, bool begins)
+    {
+        var reboot = Run("2", "os-maintenance", RunPace.Halted, [new("master", "node-reboot")]);
+        var situation = Of(Run("1", workflow, RunPace.Working, []), reboot) with { Drains = [new("master", "2", Monday)] };
         Arbiter.Decide(new Request.RestartMaster("1", "master-2"), situation).IsYes.ShouldBe(begins);
     }
 
