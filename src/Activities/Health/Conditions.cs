@@ -94,12 +94,18 @@ internal static class Conditions
             Reach.Alone or Reach.Final => true,
             // A failed repair repeats every hour, and could hide the fault from each hourly check.
             Reach.Disruptive when isOfControlPlane && run.Does(Duties.RepairWorkers) => false,
+            Reach.Disruptive when isOfControlPlane && run.Does(Duties.RepairMaster) && !IsOfRepair() => false,
             Reach.Disruptive when run.Pace == RunPace.Halted => isEtcd && isAtNode,
             Reach.Disruptive => isAtNode || !run.IsQuiet || ChangesMasters(),
             // Such a run takes the lock only to defragment, and each member is silent during its turn.
             Reach.Harmless => isEtcd && run.Id == lockOwner,
             _ => false,
         };
+
+        // The repair of a master costs no quorum, and restarts each other master in its turn.
+        bool IsOfRepair() => condition.Node is null
+            ? !condition.IsGrave
+            : isAtNode || lockOwner == DisruptionLock.Turn(run.Id, condition.Node);
 
         // One long step changes masters under the lock, without a child run that would name its node.
         bool ChangesMasters() =>

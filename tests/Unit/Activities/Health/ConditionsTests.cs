@@ -96,6 +96,18 @@ public sealed class ConditionsTests
         Conditions.Of(snapshot).ShouldContain(condition => condition.HarmsHealth);
     }
 
+    [Theory]
+    [InlineData("3", "2", "etcd/infra/demo-master-2")]
+    [InlineData("2", "2", "")]
+    [InlineData("3", "23", "etcd/infra/quorum etcd/infra/demo-master-2")]
+    public void The_repair_of_a_master_explains_only_the_faults_of_that_master(string repaired, string silent, string reported)
+    {
+        var footprint = Footprint.Routine with { Duties = Duties.RepairMaster };
+        var repair = new ActiveRun("1", "", RunPace.Working, [new($"demo-master-{repaired}", "")]) { Footprint = footprint };
+
+        (Sound.WithSilentMembers("infra", silent) with { Runs = [repair] }).Keys().ShouldBe(reported);
+    }
+
     [Fact]
     public void The_repair_of_a_worker_explains_no_stopped_member()
     {
