@@ -12,6 +12,9 @@ internal sealed record Excuse(string Name, string Reason)
     public static Excuse CutOffWorker { get; } =
         new("cut-off-worker", "A worker that is cut off serves nobody, so its cordon takes nothing away.");
 
+    public static Excuse RepairedBeforeGate { get; } =
+        new("repaired-before-gate", "A bootstrap has undone a runbook's bad command on a worker, so the gate has rightly passed it.");
+
     public static Excuse AlreadyDown { get; } =
         new("already-down", "A program that was down before a recovery began restarts at once, beside that of a working node.");
 

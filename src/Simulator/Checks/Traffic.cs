@@ -1,3 +1,4 @@
+using Masterplan.Activities.Records;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Nodes.Traffic;
 using Masterplan.Rehearsal.Virtual;
@@ -22,10 +23,10 @@ internal sealed class Traffic
             .FirstOrDefault(episode => episode.Events.Any(planned => TrafficEvents.All.Contains(planned.Kind)));
         _firstEvent = first?.At ?? DateTimeOffset.MaxValue;
 
-        // A person may repeat a stopped change. Unattended runs get no further node.
+        // A person may repeat a stopped change. Unattended runs get no further node, and neither does a runbook beside a bootstrap.
         scene.Terminal.Accepted += typed =>
         {
-            if (typed.IsNewRun)
+            if (typed.IsNewRun && !(typed.Arguments[0] == "bootstrap" && scene.Runs.Has(RunbookEvents.Cut)))
                 _victims.Clear();
         };
     }
@@ -90,7 +91,7 @@ internal sealed class Traffic
         foreach (var node in nodes.Where(node => node.IsUp))
         {
             if (!IsSpoiled(node))
-                _spoiled.Remove(node.Id);
+                NoticeRepair(node);
             else if (_spoiled.Add(node.Id) && _scene.IsExpectedToWork(node))
                 _victims.Add((node.Name, string.Join(' ', node.Machine.Network.NotForwarding)));
 
@@ -107,6 +108,15 @@ internal sealed class Traffic
 
         var names = string.Join("' and '", widest);
         _scene.Break(Promise.Gate, $"One change has cut off the pods of '{names}'.");
+    }
+
+    private void NoticeRepair(NodeState node)
+    {
+        if (!_spoiled.Remove(node.Id) || !node.HasOurCordon)
+            return;
+
+        var isOfOtherRun = _scene.Runs.Has(RunbookEvents.Cut) && _scene.Runs.Has(WorkflowIds.Bootstrap);
+        _scene.Excuses.Allow(Excuse.RepairedBeforeGate, isOfOtherRun && _victims.RemoveWhere(victim => victim.Node == node.Name) > 0);
     }
 
     private static bool MissesDnsServer(Scene scene, NodeState node) =>

@@ -19,6 +19,7 @@ public sealed class ExcuseTests
         ["failed-master"] = () => Script.Of(masters: 3, "backup; master-dies", moreSpec: ""),
         ["accepted-absence"] = () => Script.Of(masters: 1, "backup; masters-lost", moreSpec: ""),
         ["cut-off-worker"] = () => Script.WithTwoWorkers("routes-lost#1 maintenance"),
+        ["repaired-before-gate"] = () => Script.WithTwoWorkers("cutting-command encryption@4"),
         ["already-down"] = () => Script.WithTwoWorkers("backup; rotation masters-lost@27"),
         ["forecast-beside-failure"] = () => Script.Of(masters: 1, "backup; restore masters-lost@32", moreSpec: ""),
         ["attended-run"] = () => Script.Of(masters: 1, "maintenance", moreSpec: ""),
