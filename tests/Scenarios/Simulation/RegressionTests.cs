@@ -359,6 +359,18 @@ public sealed class RegressionTests
         (Script.WithTwoWorkers("backup; upgrade service-rules-lost#1@before") with { Seed = 270105144 })
             .ShouldReachAsync("loses the rules of kube-proxy | cluster-upgrade has succeeded");
 
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task A_plan_spreads_CoreDNS_to_a_worker_that_a_cancelled_run_has_created()
+    {
+        var script = Script.Of(masters: 1, "spec-flag portal-delete#1@before cancel@22", "repair: {enabled: false}");
+        script = script with { Spec = script.Spec with { Workers = script.Spec.Workers with { Count = 2 } } };
+
+        var outcome = await script.ShouldReachAsync("was cancelled | The operator runs `masterplan bootstrap");
+
+        outcome.ComparedPlans.ShouldBeGreaterThan(0);
+    }
+
     /// <summary>With this seed, the first visit is more than four hours after the fault.</summary>
     private static History WithLateOperator(int masters, string episodes) =>
         Script.Of(masters, episodes, moreSpec: "") with { Seed = 2 };

@@ -72,7 +72,14 @@ public sealed class SpreadAddOns : ClusterActivity, IPreviewed, IOnlyChanges
         if (nodes.Count == 0 || drains)
             return;
 
-        var kept = nodes.Where(node => !scope.IsAssumed(node.Name())).ToDictionary(node => node.Name());
+        // A machine that an earlier run has created replaces the Node object of its predecessor.
+        var stale = scope.Preview.Changes
+            .Where(change => change.Data is { Verb: Verbs.Delete, Kind: Subjects.Node })
+            .Select(change => change.Data.Name);
+        var kept = nodes
+            .ExceptBy(stale, node => node.Name())
+            .Where(node => !scope.IsAssumed(node.Name()))
+            .ToDictionary(node => node.Name());
         var staying = kept.Values.Where(TakesPods).Select(node => node.Name()).ToList();
         var joining = scope.Plan.Workers
             .Where(worker => !kept.ContainsKey(worker.Name) && worker.Pool.Taints.Count == 0)
