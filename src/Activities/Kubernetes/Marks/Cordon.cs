@@ -33,14 +33,19 @@ public static class Cordon
     /// <summary>False if somebody else was faster. Without the resourceVersion, their cordon would become ours to remove.</summary>
     private static async Task<bool> TryAddAsync(ClusterScope scope, KubernetesApi api, V1Node node)
     {
-        var patch = Patch(true, scope.Run);
+        var (path, patch) = ($"/api/v1/nodes/{node.Name()}", Patch(true, scope.Run));
         patch["metadata"]!["resourceVersion"] = node.ResourceVersion();
-        if (await api.TryPatchAsAsync(KubernetesApi.FieldManager, $"/api/v1/nodes/{node.Name()}", patch, scope.CancellationToken))
+        if (await api.TryPatchAsAsync(KubernetesApi.FieldManager, path, patch, scope.CancellationToken))
             return true;
 
-        return await api.NodeAsync(node.Name(), scope.CancellationToken) is { } changed
-            && !await HoldsAsync(scope, changed)
-            && await TryAddAsync(scope, api, changed);
+        if (await api.NodeAsync(node.Name(), scope.CancellationToken) is not { } current || await HoldsAsync(scope, current))
+            return false;
+        if (current.ResourceVersion() != node.ResourceVersion())
+            return await TryAddAsync(scope, api, current);
+
+        // The conflict has another cause, such as a webhook. This request reports it.
+        await api.PatchAsync(path, patch, scope.CancellationToken);
+        return true;
     }
 
     /// <summary>
