@@ -101,6 +101,9 @@ internal sealed class Scene : IAsyncDisposable
     /// <summary>The records were lost or replaced, and the cluster has not come to rest since.</summary>
     public bool IsTakingOver { get; set; }
 
+    /// <summary>False if a person has cancelled the replacement of disks for good, to leave work for the cleanup.</summary>
+    public bool WantsNewDisks { get; set; } = true;
+
     /// <summary>When the host or the cloud's API last came back.</summary>
     public DateTimeOffset LastOutage { get; set; }
 

@@ -123,6 +123,7 @@ internal static class Situations
         await trial.HappenAsync("spec-machines");
         await trial.Pacer.StayAsync(TimeSpan.FromHours(1), () => !scene.World.Nodes().All(scene.IsPlanned));
         await trial.HappenAsync("cancel");
+        scene.WantsNewDisks = false;
     }
 
     public static Task RestoreAsync(Trial trial)

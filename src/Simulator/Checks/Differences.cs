@@ -63,7 +63,7 @@ internal static class Differences
             { ApiServer: not null } when IsStillOpen(scene, node) => "still has the API's elastic IP",
             _ when KeyEvents.HasWrongKey(node) => "has a wrong encryption key",
             { HasOurCordon: true } => "is still cordoned",
-            _ when node.Machine.Hardware.DiskGib is var gib && gib != DiskOf(scene, node) => $"still has a disk of {gib} GiB",
+            _ when HasOldDisk(scene, node) => $"still has a disk of {node.Machine.Hardware.DiskGib} GiB",
             _ when node.Kubelet != version => $"has the kubelet {node.Kubelet} instead of {version}",
             { ApiServer: { } server } when server != version => $"has the API server {server} instead of {version}",
             { ApiServer: not null } when MissingFlag(scene, node) is { } flag => $"lacks the API server's flag {flag}",
@@ -72,7 +72,9 @@ internal static class Differences
         return difference is null ? null : $"'{node.Name}' {difference}";
     }
 
-    private static int DiskOf(Scene scene, NodeState node) => scene.Plan.AllNodes.First(planned => planned.Name == node.Name).Pool.DiskGib;
+    private static bool HasOldDisk(Scene scene, NodeState node) =>
+        scene.WantsNewDisks
+        && scene.Plan.AllNodes.Any(planned => planned.Name == node.Name && planned.Pool.DiskGib != node.Machine.Hardware.DiskGib);
 
     private static bool IsStillOpen(Scene scene, NodeState master) =>
         !scene.Plan.Spec.Access.ApiElasticIp && scene.World.HasElasticIp(master.Id);
