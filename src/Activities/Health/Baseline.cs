@@ -85,6 +85,8 @@ internal sealed partial record Baseline(string Cluster, IReadOnlyList<Condition>
         return hidesTraffic ? wasFaulty : Explains(later);
     }
 
+    public bool HasFaultOn(string node) => Problems.Any(problem => problem.IsFalse && problem.Node == node);
+
     public bool Explains(Condition later) => Problems.Any(earlier => Explains(earlier, later));
 
     /// <summary>Whether one of the user's checks passed, and so can stop a gate.</summary>

@@ -1,6 +1,7 @@
 using Masterplan.Activities.Driver;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Masters;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Records;
@@ -41,6 +42,9 @@ public sealed class ChangeControlPlane : ClusterActivity, IPreviewed, IOnlyChang
         var holding = await scope.TakeLockAsync(scope.Run, $"changing the control plane to {build}");
         if (holding.Owner != scope.Run)
             return Progress.NotYet($"Run '{holding.Owner}' holds the disruption lock, for {holding.Purpose}");
+
+        if (await new MasterChange(scope, next).WaitForDrainedAsync() is { } drained)
+            return drained;
 
         if (programs.Contains(StaticPods.ApiServer))
         {

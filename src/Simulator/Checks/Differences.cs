@@ -73,8 +73,8 @@ internal static class Differences
     }
 
     private static bool HasOldDisk(Scene scene, NodeState node) =>
-        scene.WantsNewDisks
-        && scene.Plan.AllNodes.Any(planned => planned.Name == node.Name && planned.Pool.DiskGib != node.Machine.Hardware.DiskGib);
+        scene.Plan.AllNodes.Any(planned => planned.Name == node.Name && planned.Pool.DiskGib != node.Machine.Hardware.DiskGib)
+        && !scene.Excuses.Allow(Excuse.KeptDisks, !scene.WantsNewDisks);
 
     private static bool IsStillOpen(Scene scene, NodeState master) =>
         !scene.Plan.Spec.Access.ApiElasticIp && scene.World.HasElasticIp(master.Id);

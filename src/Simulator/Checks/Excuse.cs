@@ -42,6 +42,9 @@ internal sealed record Excuse(string Name, string Reason)
     public static Excuse GatheredDns { get; } =
         new("gathered-dns", "A user's workflow beside the operation has gathered CoreDNS on one node.");
 
+    public static Excuse KeptDisks { get; } =
+        new("kept-disks", "A person has cancelled the replacement of disks for good, and a cleanup removes only its spare workers.");
+
     public static Excuse RemovedMaster { get; } =
         new("removed-master", "A master that has left etcd and the spec is no survivor, so a recovery may return to its backup.");
 

@@ -1,4 +1,5 @@
 using Masterplan.Simulator;
+using Masterplan.Simulator.Aiming;
 using Masterplan.Simulator.Checks;
 
 namespace Masterplan.Scenarios.Simulation;
@@ -41,17 +42,22 @@ public sealed class ExcuseTests
         ["missed-peer"] = () => Script.Of(masters: 1, "worker-add worker-hangs#1@2", $"network: {{encryption: wireguard}}\n{NoRepair}"),
     };
 
-    public static TheoryData<string> Names => [.. Scripts.Keys];
+    private static readonly Dictionary<string, string> Aimed = new() { ["kept-disks"] = "a cleanup" };
+
+    public static TheoryData<string> Names => [.. Scripts.Keys, .. Aimed.Keys];
 
     [Fact]
-    public void Each_excuse_has_a_script() => Scripts.Keys.ShouldBe(Excuse.All.Select(excuse => excuse.Name), ignoreOrder: true);
+    public void Each_excuse_has_a_script() =>
+        Scripts.Keys.Concat(Aimed.Keys).ShouldBe(Excuse.All.Select(excuse => excuse.Name), ignoreOrder: true);
 
     [Theory]
     [Trait("Length", "long")]
     [MemberData(nameof(Names))]
     public async Task The_script_needs_its_excuse(string name)
     {
-        var outcome = await Simulating.PlayScriptAsync(Scripts[name]());
+        var outcome = Aimed.TryGetValue(name, out var exercise)
+            ? await Simulating.PlayAsync(Exercises.All.Single(one => one.Name == exercise), Hazard.None, Simulating.Setup())
+            : await Simulating.PlayScriptAsync(Scripts[name]());
 
         outcome.Violation.ShouldBeNull(outcome.Told());
         outcome.Excuses.Select(excuse => excuse.Name).ShouldContain(name, outcome.Told());

@@ -38,6 +38,9 @@ internal static class Script
         };
     }
 
+    /// <summary>With this seed, the first visit is more than four hours after the fault.</summary>
+    public static History WithLateOperator(int masters, string episodes) => Of(masters, episodes, moreSpec: "") with { Seed = 2 };
+
     public static History WithTwoWorkers(string episodes)
     {
         var script = Of(masters: 1, episodes, moreSpec: "");

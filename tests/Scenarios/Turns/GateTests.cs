@@ -2,6 +2,7 @@ using Masterplan.Rehearsal.Nodes.Commands;
 using Masterplan.Rehearsal.Nodes.Traffic;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Meetings;
+using static Masterplan.Scenarios.Runbooks.Runbook;
 
 namespace Masterplan.Scenarios.Turns;
 
@@ -22,6 +23,32 @@ public sealed class GateTests
         ended.Incidents[0].ShouldContain("forward");
         (await stage.ChangesAsync(ended.Run)).ShouldNotContain(change => change.Contains("demo-worker-2"));
         (await stage.MachineAsync("demo-worker-1")).Network.CarriesPods.ShouldBeTrue();
+    }
+
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData("settings", "has its old settings back")]
+    [InlineData("drain", "Node 'demo-worker-2' did not pass the gate")]
+    [InlineData("no drain", "Node 'demo-worker-2' did not pass the gate")]
+    public async Task A_fault_that_has_ended_since_the_baseline_excuses_no_change(string change, string incident)
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync(workers: 2);
+        var healing = (await stage.MachineAsync("demo-worker-2")).Network;
+        healing.Set(NetworkFault.DroppedVxlan);
+        var harmless = Step("ForEachNode", new { drain = false, names = "master-1" }, Command("sleep 30"));
+        var cutting = Command("sysctl -q -w net.ipv4.ip_forward=0");
+        await PublishAsync(stage, harmless, Step("ForEachNode", new { drain = change == "drain", names = "worker-2" }, cutting));
+        var spec = stage.Write($"masters: {{ sysctls: {{ vm.swappiness: 7 }}, count: 1 }}\nworkers: {{ count: 2, {Sysctls} }}\n{NoAddOns}");
+        (await stage.MachineAsync("demo-worker-1")).Network.Set(NetworkFault.SmallMtu);
+
+        using var running = stage.Start(change == "settings" ? ["bootstrap", "demo", "--spec", spec] : Run);
+        await running.NextAsync(line => line["step"] is "Run command" or "Apply settings");
+        healing.Set(NetworkFault.DroppedVxlan, isOn: false);
+
+        var found = (await running.EndAsync()).ShouldExitWith(3).Incidents.ShouldHaveSingleItem();
+        found.ShouldContain(incident);
+        found.ShouldContain("demo-worker-2");
     }
 
     [Fact]

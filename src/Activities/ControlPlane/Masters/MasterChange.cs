@@ -1,6 +1,7 @@
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 
@@ -28,9 +29,16 @@ internal sealed class MasterChange(ClusterScope scope, string name)
 
     public Task EndTurnAsync() => scope.DisruptionLock.ReleaseAsync(scope.Cluster, Turn, scope.CancellationToken);
 
-    /// <summary>Null if all members of both etcd clusters are healthy, as seen from this node.</summary>
-    public async Task<Progress?> WaitForEtcdAsync(INode? node = null)
+    /// <summary>Null unless another run has drained another master.</summary>
+    public async Task<Progress?> WaitForDrainedAsync() =>
+        await scope.AskAsync(new Request.RestartMaster(scope.Run, name)) is { Refusal: { } drained } ? Progress.NotYet(drained) : null;
+
+    /// <summary>Null if no other master is drained, and all members of both etcd clusters are healthy, as seen from this node.</summary>
+    public async Task<Progress?> WaitForOthersAsync(INode? node = null)
     {
+        if (await WaitForDrainedAsync() is { } drained)
+            return drained;
+
         var faults = await EtcdObserver.FaultsAsync(scope, node);
         if (faults.Count == 0)
             return null;

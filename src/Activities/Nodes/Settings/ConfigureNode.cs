@@ -5,7 +5,6 @@ using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Nodes.WireGuard;
 using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
@@ -213,10 +212,8 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
         if (others.Count < scope.Plan.Masters.Count - 1)
             return Progress.NotYet(
                 $"Node '{node.Name}' waits to be changed until all other masters are configured");
-        if (await scope.AskAsync(new Request.RestartMaster(scope.Run, node.Name)) is { Refusal: { } drained })
-            return Progress.NotYet(drained);
 
-        return await change.WaitForEtcdAsync(node);
+        return await change.WaitForOthersAsync(node);
     }
 
     /// <summary>

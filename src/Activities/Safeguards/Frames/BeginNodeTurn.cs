@@ -47,6 +47,8 @@ public sealed class BeginNodeTurn : ClusterActivity, IPreviewed, ISafeguard
             return changing;
         if (await scope.Service<IGate>().NoteBaselineAsync(scope) is { IsDone: false } waiting)
             return waiting;
+        if (NodeTurn.RulesOf(turn) is { Drains: false, PassesGate: true })
+            await scope.Service<IGate>().ForgetHealedAsync(scope);
 
         await scope.ReserveNodeAsync(node.Name);
         return Progress.Done;

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Driver;
 using Masterplan.Activities.Gates;
+using Masterplan.Activities.Health;
 using Masterplan.Activities.Hooks;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Masters;
@@ -42,7 +43,7 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
         }
 
         if (behind.Count > 0)
-            return await BeginAsync(scope, accepted, Next(scope.Plan, accepted, behind));
+            return await BeginAsync(scope, accepted, behind);
 
         Complete(scope, accepted);
         return Progress.Done;
@@ -69,11 +70,14 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
         Complete(scope, accepted);
     }
 
-    /// <summary>A master changes alone, and so does the first worker of a pool.</summary>
+    /// <summary>A master changes alone, and so does the first worker of a pool. A broken worker would prove nothing.</summary>
     internal static IReadOnlyList<PlannedNode> Next(
-        ClusterPlan plan, AcceptedSettings accepted, IReadOnlyList<PlannedNode> behind)
+        ClusterPlan plan, AcceptedSettings accepted, IReadOnlyList<PlannedNode> behind, Baseline? baseline)
     {
-        var pool = behind.Where(node => node.PoolName == behind[0].PoolName).ToList();
+        var pool = behind
+            .Where(node => node.PoolName == behind[0].PoolName)
+            .OrderBy(node => node.Role == NodeRole.Worker && baseline?.HasFaultOn(node.Name) == true)
+            .ToList();
         var isFirst = pool.Count == plan.AllNodes.Count(node => node.PoolName == pool[0].PoolName);
         if (isFirst || pool[0].Role == NodeRole.Master)
             return [pool[0]];
@@ -108,7 +112,7 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
 
     /// <summary>Changes no node. The trials are stored first, with the hold that makes a cancel wait for them.</summary>
     private static async Task<Progress> BeginAsync(
-        ClusterScope scope, AcceptedSettings accepted, IReadOnlyList<PlannedNode> nodes)
+        ClusterScope scope, AcceptedSettings accepted, IReadOnlyList<PlannedNode> behind)
     {
         if (SafePoint.IsAwaited(scope.Context))
             return Progress.NotYet("The run is being cancelled");
@@ -116,6 +120,8 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
         if (await scope.Service<IGate>().NoteBaselineAsync(scope) is { } noting)
             return noting;
 
+        await scope.Service<IGate>().ForgetHealedAsync(scope);
+        var nodes = Next(scope.Plan, accepted, behind, await Baseline.FindAsync(scope));
         var first = nodes[0];
         if (first.Role == NodeRole.Master && await WaitForOtherMastersAsync(scope, first.Name) is { IsDone: false } waiting)
             return waiting;
@@ -145,7 +151,7 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
     }
 
     private static async Task<Progress> WaitForOtherMastersAsync(ClusterScope scope, string master) =>
-        await new MasterChange(scope, master).WaitForEtcdAsync()
+        await new MasterChange(scope, master).WaitForOthersAsync()
         ?? await scope.Interlock.AskAsync(scope, master, Stakes.ApiServer);
 
     private static async Task<Progress> ContinueAsync(

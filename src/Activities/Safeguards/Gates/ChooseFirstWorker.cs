@@ -39,9 +39,7 @@ public sealed class ChooseFirstWorker : ClusterActivity, IPreviewed
             return null;
 
         var built = await NodeSurvey.BuiltAsync(scope);
-        var sound = built
-            .Where(node => node.Role == NodeRole.Worker)
-            .ExceptBy(baseline.Problems.Where(problem => problem.IsFalse).Select(problem => problem.Node), node => node.Name);
+        var sound = built.Where(node => node.Role == NodeRole.Worker && !baseline.HasFaultOn(node.Name));
         foreach (var worker in sound.DistinctBy(node => node.PoolName))
         {
             if (await RestartsAsync(scope, worker.Name))

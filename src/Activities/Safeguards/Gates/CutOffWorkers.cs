@@ -16,6 +16,12 @@ internal static class CutOffWorkers
     /// <summary>Empty if all workers are cut off, because pods have no better place then.</summary>
     public static async Task<Dictionary<string, CutOff>> FindAsync(ClusterScope scope) => In(await ProbeAsync(scope));
 
+    public static async Task ForgetHealedAsync(ClusterScope scope)
+    {
+        if (await Baseline.FindAsync(scope) is { } baseline && baseline.Problems.Any(Baseline.CutsOff))
+            await Baseline.ForgetHealedAsync(scope, Conditions.Of(await ProbeAsync(scope)));
+    }
+
     /// <summary>Probes again, because the run may have fixed a worker.</summary>
     public static async Task CordonAsync(ClusterScope scope, Baseline baseline, string drained)
     {

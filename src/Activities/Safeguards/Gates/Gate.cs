@@ -42,6 +42,8 @@ internal sealed class Gate : IGate
         return null;
     }
 
+    public Task ForgetHealedAsync(ClusterScope scope) => CutOffWorkers.ForgetHealedAsync(scope);
+
     public async Task<Progress> PrepareDrainAsync(ClusterScope scope, string node)
     {
         if (scope.Context.GetProperty<bool>(PreparedProperty))

@@ -12,6 +12,9 @@ internal interface IGate
     /// <summary>Notes the run's baseline, unless it has one. Null once that is done.</summary>
     Task<Progress?> NoteBaselineAsync(ClusterScope scope);
 
+    /// <summary>A node that works again since the baseline has no excuse at its gate. A drain does this by itself.</summary>
+    Task ForgetHealedAsync(ClusterScope scope);
+
     /// <summary>Also cordons the other workers that are cut off. Done once the drain may begin.</summary>
     Task<Progress> PrepareDrainAsync(ClusterScope scope, string node);
 

@@ -23,6 +23,6 @@ public sealed class RestartQueueTests
     {
         var plan = new ClusterPlan(ClusterSpecReader.Read(spec, "demo"));
 
-        ApplySettings.Next(plan, new(), [.. plan.Workers.Skip(1)]).Count.ShouldBe(together);
+        ApplySettings.Next(plan, new(), [.. plan.Workers.Skip(1)], baseline: null).Count.ShouldBe(together);
     }
 }
