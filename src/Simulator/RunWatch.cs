@@ -26,6 +26,7 @@ internal sealed class RunWatch(string cluster, TimeProvider clock)
         [nameof(LetSoak), nameof(WaitForApproval), nameof(CheckHealth), nameof(RunOperation), nameof(SetPoolSize)];
 
     private readonly List<WatchedRun> _active = [];
+    private readonly Dictionary<string, List<WatchedRun>> _byRoot = new(StringComparer.Ordinal);
     private readonly HashSet<string> _seen = new(StringComparer.Ordinal);
     private readonly HashSet<string> _succeeded = new(StringComparer.Ordinal);
 
@@ -67,6 +68,10 @@ internal sealed class RunWatch(string cluster, TimeProvider clock)
 
     public WatchedRun? Find(string? id) => _active.Find(run => run.Id == id);
 
+    /// <summary>Whether this run has been an upgrade, or has had one as its part.</summary>
+    public bool HasUpgraded(string run) => _byRoot.Values.SelectMany(runs => runs)
+        .Any(one => one.Workflow == WorkflowIds.Upgrade && (one.Id == run || one.Root == run));
+
     /// <summary>After the end of a fault, the runs get time to continue.</summary>
     public void ExpectWork() => _active.ForEach(run => run.LastWork = clock.GetUtcNow());
 
@@ -93,8 +98,10 @@ internal sealed class RunWatch(string cluster, TimeProvider clock)
             && happened.DefinitionId != WorkflowIds.LoadBalancers;
         var isWatched = isOwn || Watched.Contains(happened.DefinitionId);
         var now = clock.GetUtcNow();
-        if (happened.CorrelationId == cluster && isWatched && _seen.Add(happened.InstanceId))
-            _active.Add(new(happened.InstanceId, happened.RootInstanceId, happened.DefinitionId, now));
+        if (happened.CorrelationId == cluster && isWatched)
+            Watch(new(happened.InstanceId, happened.RootInstanceId, happened.DefinitionId, now));
+        else if (happened.InstanceId != happened.RootInstanceId)
+            Recall(happened.RootInstanceId);
         var run = Find(happened.InstanceId) ?? _active.FindLast(one => one.Root == happened.RootInstanceId);
         if (run is null)
             return;
@@ -111,6 +118,21 @@ internal sealed class RunWatch(string cluster, TimeProvider clock)
                 _succeeded.Add(run.Id);
             Stop(run, outcome);
         }
+    }
+
+    private void Watch(WatchedRun run)
+    {
+        if (!_seen.Add(run.Id))
+            return;
+        _active.Add(run);
+        _byRoot[run.Root] = [.. _byRoot.GetValueOrDefault(run.Root, []), run];
+    }
+
+    /// <summary>A copy of the database may bring back a run of which only a child reports its steps.</summary>
+    private void Recall(string root)
+    {
+        if (_byRoot.GetValueOrDefault(root) is [var first, ..])
+            Watch(new(first.Id, first.Root, first.Workflow, clock.GetUtcNow()));
     }
 
     private void Suspend(WatchedRun run, RunEvent incident)

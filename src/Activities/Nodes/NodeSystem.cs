@@ -24,7 +24,7 @@ internal static class NodeSystem
     {
         var result = await node.RunAsync(command, cancellationToken);
         return ProgramFault.HasNotStarted(result)
-            ? throw new NodeException(ProgramFault.OfLaunch(command.Argv[0], result).Describe(node.Name), isTransient: true)
+            ? throw ProgramFault.OfLaunch(command.Argv[0], result).ToException(node.Name)
             : result;
     }
 

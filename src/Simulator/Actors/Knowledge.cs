@@ -64,7 +64,7 @@ internal sealed class Knowledge(Terminal terminal)
         Remedy.DiskFull or Remedy.AddressChanged => Faults.Any(fault => Offers(fault, remedy.When)),
         Remedy.LeaseIsStuck or Remedy.WorkersAreClosed or Remedy.HeldTwice => Faults.Any(fault => Offers(fault, remedy.When)),
         Remedy.ConversionFails or Remedy.RouteIsTaken or Remedy.ClaimIsUnbound => Faults.Any(fault => Offers(fault, remedy.When)),
-        Remedy.ProgramMissing => MissingPrograms().Any(),
+        Remedy.ProgramMissing => MissingPrograms(message).Any(),
         Remedy.WorkerLost => Lost("worker").Count > 0,
         Remedy.MasterLost => Lost("master").Count > 0 && !HasLostMostMasters(),
         Remedy.TwoMastersLost => Lost("master").Count > 1 && !HasLostMostMasters(),
@@ -103,10 +103,14 @@ internal sealed class Knowledge(Terminal terminal)
         where unit is not null && fault.Remedies.Count > 0
         select (node.Name, unit);
 
-    public IEnumerable<(string Node, string Program)> MissingPrograms() =>
-        from condition in Conditions
-        where Offers(condition, Remedy.ProgramMissing)
-        select (condition.Node!, condition.Key.Split('/')[1]);
+    public IEnumerable<(string Node, string Program)> MissingPrograms(string message) =>
+    [
+        .. from condition in Conditions
+           where Offers(condition, Remedy.ProgramMissing)
+           select (condition.Node!, condition.Key.Split('/')[1]),
+        .. from named in Regex.Matches(message, @"The program (?<program>\S+) is missing on '(?<node>[^']+)'")
+           select (named.Groups["node"].Value, named.Groups["program"].Value),
+    ];
 
     private static string? UnitOf(Condition fault) => fault.Key.Split('/') switch
     {

@@ -149,7 +149,7 @@ internal sealed class Operator(Scene scene, Pacer pacer)
                     node.Machine.IsDiskFull = false;
                 break;
             case Remedy.ProgramMissing:
-                foreach (var (name, program) in _known.MissingPrograms())
+                foreach (var (name, program) in _known.MissingPrograms(message))
                     Named(name).FirstOrDefault()?.Machine.Programs.Restore(program);
                 break;
             case Remedy.BudgetBlocks:

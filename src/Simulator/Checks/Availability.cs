@@ -1,3 +1,4 @@
+using Masterplan.Activities.Records;
 using Masterplan.Rehearsal.Nodes.Etcd;
 using Masterplan.Rehearsal.Virtual;
 
@@ -28,7 +29,7 @@ internal sealed class Availability(Scene scene)
         CheckApiServers(changes, nodes);
         CheckLeader(changes);
         var taken = nodes.Where(IsTaken).ToLookup(scene.IsMaster);
-        CheckCount([.. taken[true]], 1);
+        CheckCount([.. taken[true].Where(master => taken[true].Count() == 1 || !WaitsBesideRenewal(master))], 1);
         CheckCount([.. taken[false]], scene.Plan.Spec.Maintenance.MaxUnavailable);
     }
 
@@ -100,6 +101,14 @@ internal sealed class Availability(Scene scene)
     {
         var isServing = node.IsUp && (!scene.IsMaster(node) || node.Etcds.Count == 2);
         return (node.HasOurCordon || !isServing) && scene.IsExpectedToWork(node);
+    }
+
+    /// <summary>The master is only drained, so it still has its part in etcd and the API.</summary>
+    private bool WaitsBesideRenewal(NodeState master)
+    {
+        var hasIdleReboot = scene.Runs.Active.Any(run => run.Workflow == WorkflowIds.Maintenance && !scene.Runs.IsWorking(run));
+        var isServing = master is { HasOurCordon: true, IsUp: true, Etcds.Count: 2 };
+        return scene.Excuses.Allow(Excuse.RenewalBesideReboot, isServing && hasIdleReboot && scene.Runs.Has(WorkflowIds.Renewal));
     }
 
     private void CheckCount(List<NodeState> taken, int allowed)

@@ -62,11 +62,13 @@ internal sealed class Unattended
 
         _isRejected = typed.Arguments switch
         {
-            ["approvals", var decision, ..] => decision == "reject",
+            ["approvals", var decision, ..] when IsOfUpgrade(typed) => decision == "reject",
             ["upgrade" or "patch" or "rollback" or "apply", ..] => false,
             _ => _isRejected,
         };
     }
+
+    private bool IsOfUpgrade(TypedCommand decision) => _scene.Runs.HasUpgraded($"{JsonNode.Parse(decision.Output)!["run"]}");
 
     private void CheckDisruption(NodeChange change)
     {

@@ -26,6 +26,7 @@ public sealed class ExcuseTests
         ["attended-run"] = () => Script.Of(masters: 1, "maintenance", moreSpec: ""),
         ["rollback"] = () => Script.Of(masters: 1, "upgrade; rollback kubectl-delete-node@3", moreSpec: "") with { Seed = 2 },
         ["urgent-renewal"] = () => Script.Of(masters: 1, "backup", "maintenance: {freezes: [2027-01-10..2028-01-08]}") with { Days = 362 },
+        ["renewal-beside-reboot"] = () => Script.WithLateOperator(masters: 3, "backup; maintenance pause@6 renew@waiting"),
         ["begun-work"] = () => Script.Of(masters: 1, "os-update budget-blocks#1@waiting", FreezeAfterWindow),
         ["work-without-window"] = () => Script.Of(masters: 1, "soak quota@before", "maintenance: {maxSurge: 1}"),
         ["persons-cordon"] = () => Script.WithTwoWorkers(CordonsAndStops) with { Seed = 2 },

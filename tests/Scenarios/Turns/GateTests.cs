@@ -37,7 +37,7 @@ public sealed class GateTests
         var healing = (await stage.MachineAsync("demo-worker-2")).Network;
         healing.Set(NetworkFault.DroppedVxlan);
         var harmless = Step("ForEachNode", new { drain = false, names = "master-1" }, Command("sleep 30"));
-        var cutting = Command("sysctl -q -w net.ipv4.ip_forward=0");
+        var cutting = Command("ip link del flannel.1");
         await PublishAsync(stage, harmless, Step("ForEachNode", new { drain = change == "drain", names = "worker-2" }, cutting));
         var spec = stage.Write($"masters: {{ sysctls: {{ vm.swappiness: 7 }}, count: 1 }}\nworkers: {{ count: 2, {Sysctls} }}\n{NoAddOns}");
         (await stage.MachineAsync("demo-worker-1")).Network.Set(NetworkFault.SmallMtu);

@@ -11,7 +11,7 @@ namespace Masterplan.Activities.Health.Rules;
 /// <summary>Each program whose control has failed gives one finding, however many parts of its node stay unknown.</summary>
 internal sealed class ProgramRule : IHealthRule
 {
-    private const string Restore = "Restore the program, or replace the node. If an update of Flatcar has removed it, pin another version.";
+    public const string Restore = "Restore the program, or replace the node. If an update of Flatcar has removed it, pin another version.";
 
     public SnapshotParts Needs => SnapshotParts.Nodes;
 

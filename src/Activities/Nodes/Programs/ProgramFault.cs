@@ -1,3 +1,5 @@
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Nodes.Programs;
 
 /// <summary>A program that is missing on a node, or that fails where it must work on any node. A missing one has no error.</summary>
@@ -44,6 +46,10 @@ internal sealed record ProgramFault(string Program, string? Error = null)
     public string Describe(string node) => Error is null
         ? $"The program {Program} is missing on '{node}'."
         : $"The program {Program} does not work on '{node}': {Error}.";
+
+    /// <summary>For a step that needs the program. It is transient, because a person may restore the program.</summary>
+    public NodeException ToException(string node) =>
+        new(Describe(node), isTransient: true) { Cause = IsTooSlow ? null : Causes.ProgramMissing };
 
     /// <summary>Adds what Masterplan cannot do without the program.</summary>
     public string DescribeWithEffect(string node) => NodePrograms.Find(Program) is { } known

@@ -41,7 +41,7 @@ internal static class ProgramTrial
     public static async Task RequireAsync(INode node, CancellationToken cancellationToken, params string[] programs)
     {
         if (await FindFaultAsync(node, cancellationToken, programs) is { } fault)
-            throw new NodeException(fault.Describe(node.Name), isTransient: true);
+            throw fault.ToException(node.Name);
     }
 
     private static string ReadScript()

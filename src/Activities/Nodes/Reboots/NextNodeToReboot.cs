@@ -36,6 +36,10 @@ public sealed class NextNodeToReboot : ClusterActivity, IPreviewed
         if (survey.LookAgain(scope) is { } waiting)
             return waiting;
 
+        // The fault is then rather between this host and the cluster, and a run that skips every node has done nothing.
+        if (scope.Preview is null && built.Count > 0 && built.All(node => survey.Away.ContainsKey(node.Name)))
+            return Progress.NotYet($"No node answers. {survey.Away[built[0].Name]}");
+
         var rows = await scope.Registry.NodesAsync(scope.Cluster, scope.CancellationToken);
         var expected = scope.Tempo.ToReal(Expected(rows));
         var due = nodes.FindAll(node => survey.NeedReboot.Contains(node.Name));

@@ -33,6 +33,9 @@ internal static class Causes
     [Description("a node is not registered with Kubernetes")]
     public const string NotRegistered = "not-registered";
 
+    [Description("a node lacks a program that the step needs, or the program does not work")]
+    public const string ProgramMissing = "program-missing";
+
     [Description("only the message has the cause; `retry-alike` compares messages without their names and numbers")]
     public const string Other = "other";
 

@@ -1,6 +1,7 @@
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Admission;
 using Masterplan.Activities.Kubernetes.Drain;
@@ -155,6 +156,10 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
         $"End the process that holds the port; `masterplan ssh {Name} NODE` logs in to the node. "
         + "A server then continues the run by itself, and without one you retry it.",
         Remedy.RepairUnit);
+
+    public static readonly Advice MissingProgram = new(
+        $"{ProgramRule.Restore} `masterplan ssh {Name} NODE` logs in to the node.",
+        Remedy.Work(Remedy.ProgramMissing, ProgramRule.Restore));
 
     public static readonly Advice NotApproved =
         "The plan was not approved. To be asked again, repeat the command. "

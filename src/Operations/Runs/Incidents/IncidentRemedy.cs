@@ -111,6 +111,8 @@ internal static class IncidentRemedy
             return RepeatRotation;
         if (CauseOf(incident) == Causes.EtcdPortBusy)
             return BusyPort;
+        if (CauseOf(incident) == Causes.ProgramMissing)
+            return MissingProgram;
         if (CauseOf(incident) == Causes.NotDrained)
             return Drain;
         if (CauseOf(incident) == Causes.MasterAway)

@@ -109,4 +109,16 @@ public sealed class RemedyRegressionTests
     public Task A_disk_that_a_cancelled_bootstrap_has_left_is_reported_and_replaced() => Script
         .Of(masters: 1, "ingress-address; ingress-address cancel@17")
         .ShouldReachAsync("was cancelled | differs from its spec | The operator runs `masterplan bootstrap | machine is lost");
+
+    [Fact]
+    [Trait("Length", "long")]
+    public Task A_step_that_lacks_a_program_gets_its_remedy() => Script
+        .Of(masters: 3, "backup; masters-lost#1825147120 program-lost#488746418@before", moreSpec: "")
+        .ShouldReachAsync("socat is missing | Restore the program | cluster-recovery has succeeded");
+
+    [Fact]
+    [Trait("Length", "long")]
+    public Task The_world_stays_awake_for_a_run_that_a_copy_of_the_database_brings_back() => Script
+        .Of(masters: 1, "rotation#1543012600 worker-dies#1194542885@36 older-copy#2@40")
+        .ShouldReachAsync("advises no fetch | rotation is suspended | back in service");
 }

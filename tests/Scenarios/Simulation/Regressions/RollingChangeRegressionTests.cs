@@ -66,4 +66,16 @@ public sealed class RollingChangeRegressionTests
     public Task A_setting_is_tried_first_on_a_worker_that_works() => Script
         .Of(masters: 1, "backup; bad-sysctl routes-lost#1@before", moreSpec: "")
         .ShouldReachAsync("'demo-worker-1' loses | 'demo-worker-2' did not become healthy");
+
+    [Fact]
+    [Trait("Length", "long")]
+    public Task Reboots_wait_while_no_node_answers() => Script
+        .Of(masters: 1, "backup; maintenance cloud-away#492093107@1", moreSpec: "")
+        .ShouldReachAsync("No node answers | is back | os-maintenance has succeeded");
+
+    [Fact]
+    [Trait("Length", "long")]
+    public Task A_rejected_restore_stops_no_patch() => Script
+        .Of(masters: 1, "backup; false-alarm; patch-appears", "kubernetes: {autoUpgrade: patch, autoUpgradeAfterDays: 0}")
+        .ShouldReachAsync("approvals reject | cluster-upgrade has succeeded");
 }
