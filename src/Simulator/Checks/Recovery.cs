@@ -15,6 +15,7 @@ internal sealed class Recovery(Scene scene, Pacer pacer, CalendarWork windows)
     private const int FewestVisits = 4;
     private const int MostSuspensions = 3;
     private static readonly TimeSpan Limit = TimeSpan.FromDays(3);
+    private static readonly TimeSpan LongestFault = TimeSpan.FromDays(14);
     private static readonly TimeSpan ShortestPause = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan LongestPause = TimeSpan.FromHours(20);
     private readonly Operator _operator = new(scene, pacer);
@@ -22,6 +23,7 @@ internal sealed class Recovery(Scene scene, Pacer pacer, CalendarWork windows)
     private DateTimeOffset _lastRest;
     private DateTimeOffset _calmSince;
     private DateTimeOffset? _faultAtReboots;
+    private DateTimeOffset? _waitingSince;
     private int _calmVisits;
 
     public void NoteStop(WatchedRun run, string outcome)
@@ -55,7 +57,7 @@ internal sealed class Recovery(Scene scene, Pacer pacer, CalendarWork windows)
             pause = await ContinueAsync(faults, pause);
         }
 
-        _lastRest = scene.Now;
+        (_lastRest, _waitingSince) = (scene.Now, null);
         _operator.Dismiss();
         (scene.Insisted, scene.IsTakingOver) = (null, false);
     }
@@ -147,7 +149,9 @@ internal sealed class Recovery(Scene scene, Pacer pacer, CalendarWork windows)
     /// <summary>A fault lasts, a freeze forbids repairs, or an upgrade soaks.</summary>
     private async Task<bool> MayWaitAsync()
     {
-        if (!scene.Agenda.IsEmpty)
+        // A person who waits for a run that never ends would keep the history from ending too.
+        _waitingSince = scene.Agenda.IsEmpty ? null : _waitingSince ?? scene.Now;
+        if (scene.Now - _waitingSince < LongestFault)
         {
             windows.GiveMoreChances();
             return true;

@@ -64,8 +64,10 @@ public sealed class VerifyTeardown : ClusterActivity, IUnplanned
     private static async Task CancelHaltedRunsAsync(ClusterScope scope)
     {
         var others = (await scope.ActiveRunsAsync()).Where(run => run.Id != scope.Run);
-        foreach (var run in others.Where(run => run is { IsUsers: true, Pace: RunPace.Halted }))
-            await scope.Service<IClusterRuns>().CancelAsync(run.Id, scope.CancellationToken);
+        var withReservations = others.Where(run => run is { IsUsers: true, Pace: RunPace.Halted }).Select(run => run.Id);
+        var ofCluster = scope.FindService<IUsersRuns>() is { } runs ? await runs.HaltedOnAsync(scope.Cluster, scope.CancellationToken) : [];
+        foreach (var run in withReservations.Union(ofCluster).Except([scope.Run]))
+            await scope.Service<IClusterRuns>().CancelAsync(run, scope.CancellationToken);
     }
 
     /// <summary>

@@ -156,6 +156,18 @@ internal sealed class UsersRuns(
             select run with { CorrelationId = tag };
     }
 
+    public async Task<IReadOnlyList<string>> HaltedOnAsync(string cluster, CancellationToken cancellationToken)
+    {
+        var halted = new List<string>();
+        foreach (var run in await WorkingOnAsync(cluster, cancellationToken))
+        {
+            if (run.Tags is [_] && await services.GetRequiredService<ActiveRuns>().IsHaltedAsync(run.Id, cancellationToken))
+                halted.Add(run.Id);
+        }
+
+        return halted;
+    }
+
     /// <summary>The id of a workflow from Studio is a random number.</summary>
     public async Task<string> WorkflowNameAsync(WorkflowInstance run, CancellationToken cancellationToken)
     {

@@ -35,15 +35,17 @@ public sealed class RunbookRegressionTests
     public Task The_claims_of_a_users_workflow_last_as_long_as_its_run(int masters, string episodes, string situation) =>
         Script.WithLateOperator(masters, episodes).ShouldReachAsync(situation);
 
-    [Fact]
+    [Theory]
     [Trait("Length", "long")]
-    public Task A_teardown_cancels_the_paused_run_of_a_user()
+    [InlineData("own-reboot", "own-reboot@3 pause@3")]
+    [InlineData("own-clean-up", "own-clean-up@8 pause#0@8")]
+    public Task A_teardown_cancels_the_paused_run_of_a_user(string workflow, string strikes)
     {
-        var script = Script.WithLateOperator(masters: 1, "backup own-reboot@3 pause@3");
+        var script = Script.WithLateOperator(masters: 1, $"backup {strikes}");
         var teardown = script.Teardown with { Strikes = script.Episodes[0].Strikes };
 
         return (script with { Episodes = [], Teardown = teardown })
-            .ShouldReachAsync("for the run of own-reboot | own-reboot was cancelled");
+            .ShouldReachAsync($"for the run of {workflow} | {workflow} was cancelled");
     }
 
     [Fact]
