@@ -169,6 +169,8 @@ internal sealed class ActivityNode(Activity activity, ActivityDescriptor descrip
         }
     }
 
+    public bool IsInCleanUp => Parent is not null && ((Parent.Activity as ICleansUp)?.CleanUp == Activity || Parent.IsInCleanUp);
+
     private IEnumerable<Activity> Ancestors => Parent is null ? [] : Parent.Ancestors.Prepend(Parent.Activity);
 
     public bool IsSupplied(string input) => Ancestors.OfType<IComposite>().Any(owner => owner.Supplies(Activity, input));

@@ -108,6 +108,8 @@ public sealed partial class WorkflowExecutionContext
 /// <summary>An activity whose clean-up outlives a cancel.</summary>
 internal interface ICleansUp
 {
+    Activity? CleanUp { get; }
+
     /// <summary>Ends the body, and schedules the clean-up.</summary>
     void OnCancelled(ActivityExecutionContext context);
 }

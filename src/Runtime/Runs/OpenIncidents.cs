@@ -35,6 +35,7 @@ internal static class OpenIncidents
             {
                 RootWorkflow = runs.GetValueOrDefault(incident.RootInstanceId)?.DefinitionId,
                 SkipRefusal = await SkipRefusalAsync(incident, run.DefinitionVersionId, graphs),
+                IsInCleanUp = await IsInCleanUpAsync(incident.InstanceId, incident.NodeId, context, graphs, cancellationToken),
             });
         }
 
@@ -47,14 +48,39 @@ internal static class OpenIncidents
         if (incident.Cause == ChildFailedException.NotApproved)
             return "The run that it has waited for was not approved.";
 
+        return (await FindNodeAsync(version, incident.NodeId, graphs))?.Handling?.SkipRefusal;
+    }
+
+    /// <summary>The clean-up may belong to a workflow that has called the step's own.</summary>
+    private static async Task<bool> IsInCleanUpAsync(
+        string run, string nodeId, RuntimeDbContext context, WorkflowGraphs graphs, CancellationToken cancellationToken)
+    {
+        var found = await context.Instances
+            .Where(row => row.Id == run)
+            .Select(row => new
+            {
+                Version = row.DefinitionVersionId,
+                Caller = row.ParentInstanceId,
+                Call = context.Executions.Where(step => step.Id == row.ParentActivityInstanceId).Select(step => step.NodeId).FirstOrDefault(),
+            })
+            .FirstOrDefaultAsync(cancellationToken);
+        if (found is null)
+            return false;
+        if (await FindNodeAsync(found.Version, nodeId, graphs) is { IsInCleanUp: true })
+            return true;
+
+        return found is { Caller: { } caller, Call: { } call } && await IsInCleanUpAsync(caller, call, context, graphs, cancellationToken);
+    }
+
+    private static async Task<ActivityNode?> FindNodeAsync(string version, string nodeId, WorkflowGraphs graphs)
+    {
         try
         {
-            var graph = await graphs.GetAsync(version);
-            return graph.FindByNodeId(incident.NodeId)?.Handling?.SkipRefusal;
+            return (await graphs.GetAsync(version)).FindByNodeId(nodeId);
         }
         catch (RuntimeException unreadable) when (unreadable is not StoreException)
         {
-            // The step itself refuses, if its run can be loaded after all.
+            // The step itself refuses a skip, if its run can be loaded after all.
             return null;
         }
     }

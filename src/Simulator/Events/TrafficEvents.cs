@@ -50,11 +50,12 @@ internal static class TrafficEvents
 
     private static bool IsEncrypted(Scene scene) => scene.World.Nodes().All(node => node.Machine.Network.WireGuard.DropsPlainText);
 
-    /// <summary>The addresses of the CoreDNS pods that run on other nodes than this one.</summary>
+    /// <summary>The addresses of the CoreDNS pods on other machines. The pod of a lost machine stays Ready for a while.</summary>
     public static IEnumerable<string> DnsServersBeside(Scene scene, string node) =>
         from pod in scene.World.Cluster?.Objects.List("pods", "kube-system") ?? []
         where pod.Text("metadata", "labels", "k8s-app") == "kube-dns" && Budgets.IsReady(pod) && !pod.IsEnding()
         where pod.NodeName() != node && pod.Text("status", "podIP") != pod.Text("status", "hostIP")
+        where scene.World.Nodes().Any(host => host.Name == pod.NodeName() && host.IsUp)
         select pod.Text("status", "podIP");
 
     private static string? DiscardDnsServer(Scene scene, Random random)

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Masterplan.Rehearsals.Harness;
 using static Masterplan.Scenarios.Runbooks.Runbook;
@@ -87,6 +88,29 @@ public sealed class FailureTests
         var status = await stage.RunAsync("status", "demo");
 
         status.Output.ShouldContain($"""["runs","cancel","{run}","--force"]""");
+    }
+
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData("body", false)]
+    [InlineData("body", true)]
+    [InlineData("cleanUp", false)]
+    [InlineData("cleanUp", true)]
+    public async Task The_advised_cancel_ends_a_run_wherever_its_step_has_failed(string part, bool isCalled)
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        var typo = Step("Elsa.RunJavaScript", new { script = "typo()" });
+        await ImportAsync(stage, Chain((typo, "")).Replace("mine", "child"));
+        var always = Step("Always", null, Step("ListNodes"));
+        always["cleanUp"] = Step("Elsa.Start");
+        always[part] = isCalled ? Step("Elsa.DispatchWorkflow", new { workflowDefinitionId = "child", waitForCompletion = true }) : typo;
+        await ImportAsync(stage, Chain((Step("ListNodes"), "Done"), (always, "")));
+        var run = (await stage.RunAsync(Run)).ShouldExitWith(3).Run;
+        string[] cancel = part == "body" ? ["runs", "cancel", run] : ["runs", "cancel", run, "--force"];
+
+        (await stage.RunAsync("status", "demo")).Output.ShouldContain(JsonSerializer.Serialize(cancel));
+        (await stage.RunAsync(cancel)).ShouldSucceed();
     }
 
     [Fact]

@@ -34,6 +34,7 @@ public sealed partial class InstallationTests(Chromium chromium, InstallationTes
             chmod -R a-w 'my programs'
             ln -s '../my programs/masterplan' "$(command -v kubectl)" bin/
             [ -x 'my programs/systemd/masterplanctl' ]
+            for link in $(grep -oP '\]\(\K(?!http)[^)#]+' 'my programs/README.md'); do ls "my programs/$link" >/dev/null; done
             """);
         user.Variables["PATH"] = $"{user.Home}/bin";
         user.Variables.Remove("DOTNET_ROOT");

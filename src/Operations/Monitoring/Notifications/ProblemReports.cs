@@ -122,7 +122,7 @@ internal sealed class ProblemReports(
     private static string Describe(Incident incident, WorkflowInstance run)
     {
         var next = IncidentRemedy.NeedsCancel([incident])
-            ? $"To cancel it: `masterplan runs cancel {run.Id}`"
+            ? $"To cancel it: `masterplan {IncidentRemedy.CancelOf(incident)} {run.Id}`"
             : $"Then: `masterplan {IncidentRemedy.RetryOf(incident)} {run.Id}`";
         return $"""
             Step '{incident.DisplayName}' failed: {incident.Message}

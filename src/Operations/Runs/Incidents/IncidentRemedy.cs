@@ -30,6 +30,8 @@ internal static class IncidentRemedy
         var text = advice.Text;
         if (advice.SkipText is not null && MaySkip(incident))
             text += $" {advice.SkipText}";
+        if (incident.IsInCleanUp)
+            text += " The step belongs to a clean-up, so a cancel needs --force.";
 
         return text.Replace(Name, cluster is { Length: > 0 } ? cluster : Name, StringComparison.Ordinal);
     }
@@ -45,7 +47,10 @@ internal static class IncidentRemedy
 
     /// <summary>The sentence after the advice, up to the run's id.</summary>
     public static string Closing(params IEnumerable<Incident> incidents) =>
-        NeedsCancel(incidents) ? "To cancel it: ./masterplan runs cancel" : $"Then: ./masterplan {RetryOf(incidents)}";
+        NeedsCancel(incidents) ? $"To cancel it: ./masterplan {CancelOf(incidents)}" : $"Then: ./masterplan {RetryOf(incidents)}";
+
+    public static string CancelOf(params IEnumerable<Incident> incidents) =>
+        incidents.Any(incident => incident.IsInCleanUp) ? "runs cancel --force" : "runs cancel";
 
     /// <summary>The inputs of the run whose values the failed steps have refused.</summary>
     public static List<string> WrongInputs(IEnumerable<Incident> incidents) =>
@@ -64,12 +69,18 @@ internal static class IncidentRemedy
     public static IReadOnlyList<Remedy> DataOf(Incident incident, string? cluster, string run, bool isOfApply = false) =>
     [
         .. Find(incident, isOfApply).Ways.Append(Remedy.Run(Remedy.Always, Retry))
+            .Select(remedy => incident.IsInCleanUp ? WithForce(remedy) : remedy)
             .Select(remedy => remedy.With(Name, cluster is { Length: > 0 } ? cluster : Name).With(Run, run)),
     ];
 
     /// <summary>The origin of a value only chooses the advice. Incidents with the same origin need not be alike.</summary>
     public static string CauseOf(Incident incident) =>
         ValueOrigin.Parse(incident.Cause) is null ? incident.Cause ?? ReleasedText.ReadCause(incident.Message) : Causes.Other;
+
+    private static Remedy WithForce(Remedy remedy) => remedy with
+    {
+        Commands = [.. remedy.Commands.Select(command => command is ["runs", "cancel", Run] ? [.. command, "--force"] : command)],
+    };
 
     private static Advice Find(Incident incident, bool isOfApply = false)
     {

@@ -39,4 +39,8 @@ public sealed record Incident(string Id, string InstanceId, string RootInstanceI
     /// <summary>While the incident is open: why its step cannot be skipped. Null if it can.</summary>
     [System.ComponentModel.DataAnnotations.Schema.NotMapped]
     public string? SkipRefusal { get; init; }
+
+    /// <summary>While the incident is open: whether its step belongs to a clean-up, for which a cancel waits.</summary>
+    [System.ComponentModel.DataAnnotations.Schema.NotMapped]
+    public bool IsInCleanUp { get; init; }
 }

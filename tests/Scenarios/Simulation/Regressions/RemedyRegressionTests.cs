@@ -121,4 +121,14 @@ public sealed class RemedyRegressionTests
     public Task The_world_stays_awake_for_a_run_that_a_copy_of_the_database_brings_back() => Script
         .Of(masters: 1, "rotation#1543012600 worker-dies#1194542885@36 older-copy#2@40")
         .ShouldReachAsync("advises no fetch | rotation is suspended | back in service");
+
+    [Fact]
+    [Trait("Length", "long")]
+    public Task No_worker_is_blamed_for_missing_a_DNS_server_whose_machine_is_gone()
+    {
+        var script = Script.Of(masters: 1, "backup; blackhole-route#233602069 portal-delete#62649385", moreSpec: "");
+        script = script with { Spec = script.Spec with { Workers = script.Spec.Workers with { Count = 4 } } };
+
+        return script.ShouldReachAsync("discards the packets | deletes 'demo-worker-2' in the portal | back in service");
+    }
 }
