@@ -61,7 +61,10 @@ internal static class OpenIncidents
             {
                 Version = row.DefinitionVersionId,
                 Caller = row.ParentInstanceId,
-                Call = context.Executions.Where(step => step.Id == row.ParentActivityInstanceId).Select(step => step.NodeId).FirstOrDefault(),
+                Call = context.Executions
+                    .Where(step => step.Id == row.ParentActivityInstanceId)
+                    .Select(step => step.NodeId)
+                    .FirstOrDefault(),
             })
             .FirstOrDefaultAsync(cancellationToken);
         if (found is null)

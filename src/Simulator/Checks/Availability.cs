@@ -29,7 +29,8 @@ internal sealed class Availability(Scene scene)
         CheckApiServers(changes, nodes);
         CheckLeader(changes);
         var taken = nodes.Where(IsTaken).ToLookup(scene.IsMaster);
-        CheckCount([.. taken[true].Where(master => taken[true].Count() == 1 || !WaitsBesideRenewal(master))], 1);
+        if (taken[true].Count() > 1)
+            CheckCount([.. taken[true].Where(master => !WaitsBesideRenewal(master))], 1);
         CheckCount([.. taken[false]], scene.Plan.Spec.Maintenance.MaxUnavailable);
     }
 

@@ -31,7 +31,8 @@ internal sealed record Excuse(string Name, string Reason)
         new("urgent-renewal", "A certificate expires within a week, which would stop the cluster.");
 
     public static Excuse RenewalBesideReboot { get; } = new(
-        "renewal-beside-reboot", "A renewal restarts masters beside a working one that an idle reboot has drained, so that nothing expires.");
+        "renewal-beside-reboot",
+        "No certificate may expire, so a renewal restarts masters beside one that an idle reboot has only drained.");
 
     public static Excuse BegunWork { get; } =
         new("begun-work", "Work continues up to four hours after its last disruption or an outage.");

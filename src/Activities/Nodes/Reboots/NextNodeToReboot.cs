@@ -36,7 +36,7 @@ public sealed class NextNodeToReboot : ClusterActivity, IPreviewed
         if (survey.LookAgain(scope) is { } waiting)
             return waiting;
 
-        // The fault is then rather between this host and the cluster, and a run that skips every node has done nothing.
+        // A run that skips every node would succeed without having done anything.
         if (scope.Preview is null && built.Count > 0 && built.All(node => survey.Away.ContainsKey(node.Name)))
             return Progress.NotYet($"No node answers. {survey.Away[built[0].Name]}");
 
