@@ -1,4 +1,4 @@
-namespace Masterplan.Scenarios.Simulation;
+namespace Masterplan.Scenarios.Simulation.Regressions;
 
 /// <summary>Masters that fail, move or change.</summary>
 public sealed class MasterRegressionTests

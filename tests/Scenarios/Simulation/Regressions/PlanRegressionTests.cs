@@ -1,4 +1,4 @@
-namespace Masterplan.Scenarios.Simulation;
+namespace Masterplan.Scenarios.Simulation.Regressions;
 
 /// <summary>The plans of dry runs.</summary>
 public sealed class PlanRegressionTests

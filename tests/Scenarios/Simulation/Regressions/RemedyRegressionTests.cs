@@ -1,4 +1,4 @@
-namespace Masterplan.Scenarios.Simulation;
+namespace Masterplan.Scenarios.Simulation.Regressions;
 
 /// <summary>Runs that are cancelled, paused or struck by a fault, and the remedies that lead back.</summary>
 public sealed class RemedyRegressionTests

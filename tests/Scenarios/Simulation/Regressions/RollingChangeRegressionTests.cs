@@ -1,4 +1,4 @@
-namespace Masterplan.Scenarios.Simulation;
+namespace Masterplan.Scenarios.Simulation.Regressions;
 
 /// <summary>Upgrades, reboots and settings that go from node to node.</summary>
 public sealed class RollingChangeRegressionTests

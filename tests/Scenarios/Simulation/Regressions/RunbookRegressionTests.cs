@@ -1,4 +1,4 @@
-namespace Masterplan.Scenarios.Simulation;
+namespace Masterplan.Scenarios.Simulation.Regressions;
 
 /// <summary>Users' workflows beside Masterplan's operations.</summary>
 public sealed class RunbookRegressionTests
