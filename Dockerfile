@@ -1,6 +1,8 @@
 # Builds the same image as ./release, from the sources. Its last stage repeats ops/image/config.json.
-FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
-RUN apt-get update && apt-get install -y --no-install-recommends nodejs npm && rm -rf /var/lib/apt/lists/*
+FROM mcr.microsoft.com/dotnet/sdk:11.0 AS build
+COPY --from=node:26-slim /usr/local /usr/local
+# Node.js needs this library.
+RUN apt-get update && apt-get install -y --no-install-recommends libatomic1 && rm -rf /var/lib/apt/lists/*
 WORKDIR /source
 COPY . .
 RUN dotnet publish src/Host --configuration Release --use-current-runtime --self-contained -p:RunAnalyzers=false -p:RequireStudio=true --output /program

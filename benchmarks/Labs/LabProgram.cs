@@ -22,7 +22,8 @@ internal sealed class LabProgram(string script)
         while (!output.IsCompleted)
         {
             peak = Math.Max(peak, PeakBelow(process.Id));
-            await Task.WhenAny(output, Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System));
+            Task tick = output.WaitAsync(TimeSpan.FromMilliseconds(200), TimeProvider.System);
+            await tick.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         await process.WaitForExitAsync();

@@ -52,7 +52,7 @@ internal static class MutantsBench
             var before = Environment.CpuUsage.TotalTime;
             var (verdict, reason) = await JudgeAsync(mutant, cancellationToken);
             var seconds = (Environment.CpuUsage.TotalTime - before).TotalSeconds;
-            await Console.Error.WriteLineAsync($"{mutant.Name}: {verdict} after {seconds:0} s. {reason}");
+            await Console.Error.WriteLineAsync($"{mutant.Name}: {verdict} after {seconds:0} s. {reason}", CancellationToken.None);
             rows.Add(new()
             {
                 ["mutant"] = mutant.Name,
@@ -64,13 +64,13 @@ internal static class MutantsBench
 
         if (rows.Count == 0)
         {
-            await Console.Error.WriteLineAsync("No mutant has such a name.");
+            await Console.Error.WriteLineAsync("No mutant has such a name.", CancellationToken.None);
             return 2;
         }
 
         Report.Write(rows, parsed.GetValue(Report.Json));
         var totals = rows.CountBy(row => row["verdict"]).Select(total => $"{total.Value} {total.Key}");
-        await Console.Error.WriteLineAsync(string.Join(", ", totals));
+        await Console.Error.WriteLineAsync(string.Join(", ", totals), CancellationToken.None);
         return rows.Exists(row => row["verdict"] is Survived) ? 1 : 0;
     }
 

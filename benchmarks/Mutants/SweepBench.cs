@@ -49,11 +49,11 @@ internal static class SweepBench
             var (began, pairs) = (Environment.CpuUsage.TotalTime, aim.SweptPairs);
             var outcome = await SingleThread.RunAsync(play);
             var seconds = (Environment.CpuUsage.TotalTime - began).TotalSeconds;
-            await Console.Error.WriteLineAsync($"{name}: {aim.SweptPairs - pairs} pairs, {seconds:0} s");
+            await Console.Error.WriteLineAsync($"{name}: {aim.SweptPairs - pairs} pairs, {seconds:0} s", CancellationToken.None);
             if (outcome.Violation is { } violation)
             {
                 broken++;
-                await Console.Error.WriteLineAsync($"{string.Join('\n', outcome.Story)}\n{violation.How}");
+                await Console.Error.WriteLineAsync($"{string.Join('\n', outcome.Story)}\n{violation.How}", CancellationToken.None);
             }
 
             return seconds;

@@ -116,7 +116,7 @@ public static class RehearsalServer
         }
         catch (Exception e) when (e is InvalidOperationException or IOException or ArgumentException)
         {
-            await Console.Error.WriteLineAsync(e.Message);
+            await Console.Error.WriteLineAsync(e.Message, CancellationToken.None);
             return CannotServe;
         }
     }

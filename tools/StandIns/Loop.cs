@@ -27,7 +27,7 @@ internal static class Loop
             && e is HttpRequestException or IOException or JsonException or InvalidOperationException or OperationCanceledException)
         {
             if (e.Message != told)
-                await Console.Error.WriteLineAsync($"{what}: {e.Message} {e.InnerException?.Message}");
+                await Console.Error.WriteLineAsync($"{what}: {e.Message} {e.InnerException?.Message}", CancellationToken.None);
             return e.Message;
         }
     }

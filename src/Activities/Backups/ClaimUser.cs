@@ -39,7 +39,7 @@ internal sealed class ClaimUser(JsonObject pod)
         {
             await using var node = await scope.OpenAsync(pod.String("spec.nodeName"));
             string? problem = null;
-            foreach (var claim in claims.DistinctBy(one => one.Entry).Where(one => one.Entry!.Command.Any()))
+            foreach (var claim in claims.DistinctBy(one => one.Entry).Where(one => one.Entry!.Command.Count > 0))
                 problem ??= await RunCommandAsync(node, claim, scope.CancellationToken);
             foreach (var claim in claims)
                 await node.MustRunAsync(FlushOf(claim) with { Limit = Limit }, scope.CancellationToken);

@@ -78,7 +78,7 @@ public sealed class ReturnVolumes : CloudActivity, IPreviewed
             .Append(VolumePaths.Staging($"{scope.Plan.Spec.Zone}/{volume.Id}"))
             .Select(folder => $"{folder}/vol_data.json");
         var records = await node.InspectAsync([.. paths], scope.CancellationToken);
-        if (records.Any())
+        if (records.Count > 0)
             return true;
 
         // findmnt exits with 1 if nothing matches.

@@ -24,7 +24,8 @@ internal static class BackupOutCommand
         var exitCode = id is null ? await TakeAsync(parsed, cancellationToken) : ExitCodes.Success;
         if (exitCode != ExitCodes.Success)
         {
-            await Console.Error.WriteLineAsync("masterplan: nothing was written. Add `--backup latest` to write a stored backup.");
+            await Console.Error.WriteLineAsync(
+                "masterplan: nothing was written. Add `--backup latest` to write a stored backup.", CancellationToken.None);
             return exitCode;
         }
 

@@ -27,7 +27,7 @@ internal sealed class Confirmation(HostClient host, ParseResult parsed, Operatio
         if (operation.Consent != Consent.None && MayAsk && !IsUnderWay(await FindClusterAsync(cancellationToken)))
             return await AcceptsLossesAsync(cancellationToken);
         if (operation.StartNotice(input) is { } notice)
-            await Console.Error.WriteLineAsync(notice);
+            await Console.Error.WriteLineAsync(notice, CancellationToken.None);
         if (operation.AsksWithPlan && MayAsk && !IsUnderWay(await FindClusterAsync(cancellationToken)))
             return await new Question(await PlanAsync(cancellationToken)).AskAsync(cancellationToken);
         return true;
@@ -72,7 +72,7 @@ internal sealed class Confirmation(HostClient host, ParseResult parsed, Operatio
             return null;
         var preview = known is not null && (asksForMore || !IsUnderWay(known)) ? await PreviewAsync(request, cancellationToken) : null;
         foreach (var warning in preview?.Warnings ?? [])
-            await Console.Error.WriteLineAsync($"Warning: {warning}");
+            await Console.Error.WriteLineAsync($"Warning: {warning}", CancellationToken.None);
         if (!MayAsk || IsUnderWay(known))
             return null;
         if (preview is not null)
@@ -92,7 +92,7 @@ internal sealed class Confirmation(HostClient host, ParseResult parsed, Operatio
         if (await IsRehearsalAsync(cancellationToken))
             LaterAdvice = FirstSpec.AboutDefaults(Cluster);
         else
-            await Console.Error.WriteLineAsync(FirstSpec.AboutDefaults(Cluster));
+            await Console.Error.WriteLineAsync(FirstSpec.AboutDefaults(Cluster), CancellationToken.None);
     }
 
     private async Task<bool> IsRehearsalAsync(CancellationToken cancellationToken) =>
@@ -173,7 +173,7 @@ internal sealed record Question(IReadOnlyList<string> Lines)
     /// <summary>Null at the end of the input.</summary>
     public static async Task<string?> ReadAsync(string prompt, CancellationToken cancellationToken)
     {
-        await Terminal.WriteAsync(prompt);
+        await Terminal.WriteAsync(prompt, CancellationToken.None);
         await Terminal.FlushAsync(cancellationToken);
 
         // Reading the console cannot be cancelled.
@@ -183,11 +183,11 @@ internal sealed record Question(IReadOnlyList<string> Lines)
     public async Task<bool> AskAsync(CancellationToken cancellationToken)
     {
         foreach (var line in Lines)
-            await Terminal.WriteLineAsync(Printable.Line(line));
+            await Terminal.WriteLineAsync(Printable.Line(line), CancellationToken.None);
         var answer = await ReadAsync(Name is null ? "Continue? [y/N] " : $"Type '{Name}' to continue: ", cancellationToken) ?? "";
         var isAccepted = Name is null ? answer.ToLowerInvariant() is "y" or "yes" : answer == Name;
         if (!isAccepted)
-            await Terminal.WriteLineAsync("Nothing was started.");
+            await Terminal.WriteLineAsync("Nothing was started.", CancellationToken.None);
         return isAccepted;
     }
 }

@@ -114,7 +114,8 @@ internal sealed class FolderConnection(
                 (await instances.IncidentsAsync(left.Id, cancellationToken: cancellationToken)).Count) == RunLine.Suspended)
                 continue;
             await Console.Error.WriteLineAsync($"masterplan: run {left.Id} ({left.Name}) "
-                + "is under way as well, and no other command follows it. This command stays until it ends; Ctrl-C interrupts it.");
+                + "is under way as well, and no other command follows it. This command stays until it ends; Ctrl-C interrupts it.",
+                CancellationToken.None);
             await runtime.WaitAsync(left.Id, cancellationToken);
         }
     }

@@ -1,5 +1,4 @@
 using System.Net.Http.Headers;
-using System.Net.Http.Json;
 using System.Runtime.ExceptionServices;
 using Masterplan.Activities.Steps;
 using Masterplan.Operations.Access;
@@ -174,7 +173,8 @@ internal sealed class HostClient : IAsyncDisposable
             throw new ConfigurationException($"The option {option.Name}", "", $"Another process works on this "
                 + $"data folder, on {(isRehearsal ? "a rehearsal" : "Exoscale")}. Use another folder with --data, or stop that process.");
         if (parsed.GetValue(CommonOptions.Account) is not null)
-            await Console.Error.WriteLineAsync("masterplan: another process works on this data folder. It uses its own credentials.");
+            await Console.Error.WriteLineAsync(
+                "masterplan: another process works on this data folder. It uses its own credentials.", CancellationToken.None);
         var rehearsal = parsed.Rehearsal();
         if (rehearsal != new RehearsalStart())
             await new RehearsalProcess(data.Root, Surroundings.Current.Clock).StartAsync(rehearsal, cancellationToken);

@@ -120,7 +120,7 @@ internal static class InitCommand
             }
             catch (ConfigurationException refusal)
             {
-                await Console.Error.WriteLineAsync(string.Join('\n', refusal.Faults));
+                await Console.Error.WriteLineAsync(string.Join('\n', refusal.Faults), CancellationToken.None);
             }
         }
     }

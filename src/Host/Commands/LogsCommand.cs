@@ -53,7 +53,7 @@ internal static class LogsCommand
         catch (CommandException away) when (away.IsTransient || away.ExitCode == ExitCodes.Node)
         {
             if (away.Message != last.Notice)
-                await Console.Error.WriteLineAsync($"masterplan: {away.Message}");
+                await Console.Error.WriteLineAsync($"masterplan: {away.Message}", CancellationToken.None);
             return last with { Notice = away.Message };
         }
     }
@@ -67,7 +67,7 @@ internal static class LogsCommand
         var query = QueryString.Create(fields.Where(field => field.Value is not null));
         var page = await host.GetAsync<LogPage>(parsed.NodePath($"/logs{query}"), cancellationToken);
         if (page.Notice is { } notice && notice != last.Notice)
-            await Console.Error.WriteLineAsync($"masterplan: {notice}");
+            await Console.Error.WriteLineAsync($"masterplan: {notice}", CancellationToken.None);
 
         foreach (var line in page.Lines)
         {

@@ -38,9 +38,9 @@ internal static class RunCommand
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Works, CloudNeed.Always, cancellationToken);
         var started = await host.PostAsync<OwnRun>(parsed.ClusterPath("/runs"), request, cancellationToken);
         foreach (var other in started.OtherClusters)
-            await Console.Error.WriteLineAsync($"masterplan: The workflow also acts on cluster '{other}'.");
+            await Console.Error.WriteLineAsync($"masterplan: The workflow also acts on cluster '{other}'.", CancellationToken.None);
         if (started.Queued is { } wait)
-            await Console.Error.WriteLineAsync($"masterplan: {wait}");
+            await Console.Error.WriteLineAsync($"masterplan: {wait}", CancellationToken.None);
 
         return await new RunSession(host, parsed).FollowAsync(started.Run, started.Rejoined, cancellationToken);
     }

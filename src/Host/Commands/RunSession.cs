@@ -41,10 +41,11 @@ internal sealed class RunSession(HostClient host, ParseResult parsed)
         var (run, isRejoined) = (answer["run"]!.ToString(), answer["rejoined"]!.GetValue<bool>());
         if (isRejoined && input.Webhook.Length > 0)
             await Console.Error.WriteLineAsync(
-                $"masterplan: run {run} was under way already. It notifies the webhook that it was started with, if any.");
+                $"masterplan: run {run} was under way already. It notifies the webhook that it was started with, if any.",
+                CancellationToken.None);
         var exitCode = await session.FollowAsync(run, isRejoined, cancellationToken);
         if (exitCode == ExitCodes.Success && confirmation.LaterAdvice is { } advice)
-            await Console.Error.WriteLineAsync(advice);
+            await Console.Error.WriteLineAsync(advice, CancellationToken.None);
         return exitCode;
     }
 

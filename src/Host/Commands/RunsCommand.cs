@@ -81,12 +81,12 @@ internal static class RunsCommand
         var run = await ResolveAsync(host, parsed, cancellationToken);
         var detail = await host.GetAsync<RunDetail>($"api/runs/{run}", cancellationToken);
         if (host.Server is null && IsNeedless(action, detail.Run))
-            await Console.Error.WriteLineAsync($"masterplan: there is nothing to {action.Verb} in run {run}.");
+            await Console.Error.WriteLineAsync($"masterplan: there is nothing to {action.Verb} in run {run}.", CancellationToken.None);
         else
             await host.PostAsync<JsonObject>($"api/runs/{run}/{action.Name}", new RetryRequest(inputs), cancellationToken);
         var cancelsWork = action.Verb == "cancel" && detail.Run is { IsOver: false, Incidents: 0 };
         if (cancelsWork && Operation.Find(detail.Run.Definition)?.CancelNotice is { } notice)
-            await Console.Error.WriteLineAsync($"masterplan: {notice}");
+            await Console.Error.WriteLineAsync($"masterplan: {notice}", CancellationToken.None);
         var session = new RunSession(host, parsed) { WasOver = detail is { Root: null, Run.IsOver: true } };
         var code = await session.FollowAsync(detail.Root ?? run, resumed: true, cancellationToken);
         // A cancelled child suspends its parent.

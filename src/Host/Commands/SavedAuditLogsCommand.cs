@@ -19,7 +19,8 @@ internal static class SavedAuditLogsCommand
     {
         var logs = await host.GetAsync<IReadOnlyList<string>>(parsed.ClusterPath("/audit-logs"), token);
         if (logs.Count == 0)
-            await Console.Error.WriteLineAsync("No log is saved. A master's log is saved before its machine is deleted.");
+            await Console.Error.WriteLineAsync(
+                "No log is saved. A master's log is saved before its machine is deleted.", CancellationToken.None);
         foreach (var log in logs)
             parsed.Print(new { log }, log);
     }

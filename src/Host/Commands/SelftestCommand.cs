@@ -88,7 +88,7 @@ internal static class SelftestCommand
             return await new Question(lines).AskAsync(token);
 
         foreach (var line in lines)
-            await Console.Error.WriteLineAsync(line);
+            await Console.Error.WriteLineAsync(line, CancellationToken.None);
         if (!isAccepted && offer.Cloud == CloudName.Exoscale)
             throw new ConfigurationException("The self-test", "--yes", "Without a terminal, it must accept the price.");
 

@@ -35,7 +35,8 @@ internal static class ServeCommand
         if (await Task.WhenAny(serving, Task.Delay(StopPatience, Surroundings.Current.Clock, CancellationToken.None)) == serving)
             return await serving;
         await Console.Error.WriteLineAsync($"Not everything had stopped after {StopPatience.TotalSeconds:0} s, "
-            + "perhaps because the database does not answer. Active runs continue from their last checkpoint when their lease has ended.");
+            + "perhaps because the database does not answer. Active runs continue from their last checkpoint when their lease has ended.",
+            CancellationToken.None);
         return ExitCodes.Success;
     }
 
@@ -91,7 +92,8 @@ internal static class ServeCommand
             if (store.IsShared)
                 return null;
             if (isFirst)
-                await Console.Error.WriteLineAsync($"Waiting until the data folder is free. {folder.InUse().Message}");
+                await Console.Error.WriteLineAsync(
+                    $"Waiting until the data folder is free. {folder.InUse().Message}", CancellationToken.None);
             await Task.Delay(TimeSpan.FromMilliseconds(100), Surroundings.Current.Clock, cancellationToken);
         }
     }

@@ -35,8 +35,8 @@ internal static class SshCommand
         if (login.Result is not { } result)
             return await OpenSsh.RunAsync(login, command, cancellationToken);
 
-        await Console.Out.WriteAsync(result.Output);
-        await Console.Error.WriteLineAsync($"{result.Error}masterplan: {NodeLogin.OfRehearsal}");
+        await Console.Out.WriteAsync(result.Output, CancellationToken.None);
+        await Console.Error.WriteLineAsync($"{result.Error}masterplan: {NodeLogin.OfRehearsal}", CancellationToken.None);
         return result.ExitCode;
     }
 
@@ -46,7 +46,8 @@ internal static class SshCommand
         parsed.Print(console, console.Url);
         var isRehearsal = (await host.GetAsync<HostView>("api/host", cancellationToken)).IsRehearsal == true;
         await Console.Error.WriteLineAsync(
-            isRehearsal ? "A rehearsal's nodes have no screen, so this link shows nothing." : "Open it in a browser within 60 seconds.");
+            isRehearsal ? "A rehearsal's nodes have no screen, so this link shows nothing." : "Open it in a browser within 60 seconds.",
+            CancellationToken.None);
         return ExitCodes.Success;
     }
 }

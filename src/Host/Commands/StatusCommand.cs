@@ -35,7 +35,7 @@ internal static class StatusCommand
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.IfThere, cancellationToken);
         var isJson = parsed.GetValue(CommonOptions.Json);
         foreach (var problem in (await host.GetAsync<HostView>("api/host", cancellationToken)).Problems)
-            await (isJson ? Console.Error : Console.Out).WriteLineAsync(Printable.Line($"Attention: {problem}"));
+            await (isJson ? Console.Error : Console.Out).WriteLineAsync(Printable.Line($"Attention: {problem}"), CancellationToken.None);
 
         var clusters = await host.GetAsync<IReadOnlyList<ClusterLine>>("api/clusters?health=true", cancellationToken);
         var updates = clusters is [var first, ..] ? first.WorkflowUpdates : await WorkflowsCommand.UpdatesAsync(host, cancellationToken);

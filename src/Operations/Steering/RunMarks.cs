@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Masterplan.Activities.Composition;
 using Masterplan.Activities.Steps;
 using Masterplan.Operations.Setup;

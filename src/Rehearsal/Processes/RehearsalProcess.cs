@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Net.Http.Json;
 using Masterplan.Activities.Steps;
 using Masterplan.Rehearsal.Cloud.State;
 using Masterplan.Rehearsal.Faults;

@@ -82,7 +82,7 @@ public sealed class SimulatedWorld(RunningRehearsal rehearsal)
         return true;
     }
 
-    public bool HasElasticIp(Guid instance) => _cloud.Instances.Find(instance)?.ElasticIps.Any() == true;
+    public bool HasElasticIp(Guid instance) => _cloud.Instances.Find(instance)?.ElasticIps.Count > 0;
 
     /// <summary>The names of a volume's complete snapshots.</summary>
     public IReadOnlyList<string> SnapshotsOf(Guid volume) =>

@@ -17,6 +17,8 @@ internal static class ApiDocument
 
     public static void AddApiDocument(this IServiceCollection services) => services.AddOpenApi(Name, options =>
     {
+        // Generators of clients rely on this version; the default is a later one.
+        options.OpenApiVersion = OpenApiSpecVersion.OpenApi3_1;
         options.ShouldInclude = description => description.RelativePath?.StartsWith("api/", StringComparison.Ordinal) == true;
         options.AddSchemaTransformer(new CodeComments());
         options.AddOperationTransformer((operation, context, _) =>
@@ -59,7 +61,10 @@ internal static class ApiDocument
             Name = "Prefer", In = ParameterLocation.Header, Schema = new OpenApiSchema { Type = JsonSchemaType.String },
             Description = "With wait=SECONDS, the answer waits for the run, and has its result.",
         };
-        var content = new Dictionary<string, OpenApiMediaType> { ["application/json"] = new() { Schema = Inputs(workflow, definition) } };
+        var content = new Dictionary<string, IOpenApiMediaType>
+        {
+            ["application/json"] = new OpenApiMediaType { Schema = Inputs(workflow, definition) },
+        };
         var operation = new OpenApiOperation
         {
             Summary = $"{definition["description"]} Answers with the run's id and links; a fault of the request starts nothing.",

@@ -35,7 +35,7 @@ internal static class StoredData
         {
             await using var database = await DatabaseReplacement.ConnectAsync(services, token);
             if (await import(database)(rows, new(Format0Rows.Audit, ["Json"], line.ToAsyncEnumerable()), token) is { } message)
-                await Console.Error.WriteLineAsync($"masterplan: {message}");
+                await Console.Error.WriteLineAsync($"masterplan: {message}", CancellationToken.None);
         }
         catch (DbException exception)
         {

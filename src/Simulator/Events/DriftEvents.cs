@@ -19,7 +19,7 @@ internal static class DriftEvents
     /// <summary>Beside a run, a difference may be that run's work.</summary>
     public static IEnumerable<Illness> Illnesses(Scene scene)
     {
-        if (scene.Runs.Workflows.Any())
+        if (scene.Runs.Workflows.Count > 0)
             yield break;
 
         var isCloudReadable = !scene.Internet.IsCloudAway

@@ -15,7 +15,7 @@ public sealed class VerdictTests
     {
         var request = new Request(route, "outside", At(began), At(ended), error);
 
-        Verdict.Unannounced([request], [new(At(10), At(20), Route.Api)]).Any().ShouldBe(counts);
+        (Verdict.Unannounced([request], [new(At(10), At(20), Route.Api)]).Count > 0).ShouldBe(counts);
     }
 
     [Theory]
@@ -35,7 +35,7 @@ public sealed class VerdictTests
             """;
         var request = new Request(Route.Api, "the writer", At(began), At(ended), error);
 
-        Verdict.Unannounced([request], [.. Handovers.In(Journal)]).Any().ShouldBe(counts);
+        (Verdict.Unannounced([request], [.. Handovers.In(Journal)]).Count > 0).ShouldBe(counts);
     }
 
     /// <summary>Write N begins at 10 N, and takes a second. The backup begins at 15, and the restore ends at 55.</summary>

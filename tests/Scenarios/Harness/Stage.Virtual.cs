@@ -150,7 +150,11 @@ public sealed partial class Stage
         while (true)
         {
             using (_clock.Hold())
-                await Task.WhenAny(answer, Task.Delay(step, TimeProvider.System));
+            {
+                Task tick = answer.WaitAsync(step, TimeProvider.System);
+                await tick.ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
+            }
+
             if (answer.IsCompleted)
                 return await answer;
             await Task.Delay(step, _clock);

@@ -87,7 +87,14 @@ public sealed class PaletteSweepTests : IAsyncDisposable
         _runs++;
         using var running = Stage.Start(Run);
         var ending = running.EndAsync();
-        return await Task.WhenAny(ending, Task.Delay(TimeSpan.FromHours(1), Stage.Clock)) == ending ? await ending : await running.KillAsync();
+        try
+        {
+            return await ending.WaitAsync(TimeSpan.FromHours(1), Stage.Clock);
+        }
+        catch (TimeoutException) when (!ending.IsFaulted)
+        {
+            return await running.KillAsync();
+        }
     }
 
     private async Task<bool> TryPublishAsync(string step, Dictionary<string, object> inputs)

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Masterplan.Activities.Scopes;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Meetings;

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsals.Harness;

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Meetings;
 using Masterplan.Scenarios.Runbooks;

@@ -1,5 +1,4 @@
 using System.Formats.Tar;
-using System.Net.Http.Json;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Headers;
-using System.Net.Http.Json;
 using System.Text.Json;
 using Masterplan.Host.Commands;
 
@@ -42,7 +41,7 @@ public sealed class ServingHost : IDisposable
         var answer = await Http.PostAsJsonAsync("workflows/cluster-bootstrap", new { cluster = "demo", spec = await File.ReadAllTextAsync(spec, cancellationToken) }, cancellationToken);
         var text = await answer.Content.ReadAsStringAsync(cancellationToken);
         answer.StatusCode.ShouldBe(HttpStatusCode.Accepted, text);
-        return JsonDocument.Parse(text).RootElement.GetProperty("run").GetString()!;
+        return JsonElement.Parse(text).GetProperty("run").GetString()!;
     }
 
     /// <summary>Waits until <c>/health/ready</c> answers like this.</summary>

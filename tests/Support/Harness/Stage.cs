@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using System.Runtime.CompilerServices;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;

@@ -48,7 +48,7 @@ compile_program() {
     DOTNET_GCgen0size=10000000 MASTERPLAN_PRECOMPILE=quick TMPDIR=$disk ./masterplan --version >/dev/null || exit 1
     export MASTERPLAN_PROGRAM="$PWD/.build/masterplan/masterplan"
     # Reuses the libraries that the program's build compiled ahead of time.
-    for folder in tests/{*,*/*}/bin/Release/net10.0 tools/StandIns/bin/published; do
+    for folder in tests/{*,*/*}/bin/Release/net11.0 tools/StandIns/bin/published; do
         for library in .build/masterplan/*.dll; do
             [ ! -e "$folder/${library##*/}" ] || cp "$library" "$folder/"
         done
@@ -72,7 +72,7 @@ start_preparing_lab() {
     fi
     if has_work Lab || has_work Real; then
         # The first build of the disk of the lab's nodes takes a minute.
-        TMPDIR=$disk tools/Lab/bin/Release/net10.0/Masterplan.Lab image >"$results/image.log" 2>&1 &
+        TMPDIR=$disk tools/Lab/bin/Release/net11.0/Masterplan.Lab image >"$results/image.log" 2>&1 &
     fi
 }
 

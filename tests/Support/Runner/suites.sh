@@ -7,7 +7,7 @@ lists=false workers=1
 run() {
     local name=$1 project=$2 began=$SECONDS queue=$results/$1.queue runner counts passed failed skipped
     shift 2
-    runner=(env "${surroundings[@]}" "$PWD/$(dirname "$project")/bin/Release/net10.0/Masterplan.$(basename "$project" .csproj)"
+    runner=(env "${surroundings[@]}" "$PWD/$(dirname "$project")/bin/Release/net11.0/Masterplan.$(basename "$project" .csproj)"
         -noColor -noLogo "${selection[@]}" "$@")
     if "$lists"; then
         # With this variable, the runner of a lab creates no network.

@@ -31,7 +31,7 @@ public sealed class BootstrapTests
         var network = await cloud.Node("lab-master-1").RunAsync(
             "/opt/bin/etcdctl", $"--endpoints={endpoints}", $"--cacert={pki}/ca.crt", $"--cert={pki}/healthcheck-client.crt", $"--key={pki}/healthcheck-client.key",
             "get", "--print-value-only", "/coreos.com/network/config");
-        JsonDocument.Parse(network).RootElement.GetProperty("Network").GetString().ShouldBe("10.244.0.0/16");
+        JsonElement.Parse(network).GetProperty("Network").GetString().ShouldBe("10.244.0.0/16");
 
         await SwitchAsync(cloud, "lab-master-3");
         (await cloud.RunAsync("teardown", "lab")).ShouldExitWith(0);

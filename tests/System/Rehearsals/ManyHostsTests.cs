@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using System.Net.Sockets;
 using System.Text.Json;
 using Masterplan.Rehearsals.Harness;
@@ -111,7 +110,7 @@ public sealed class ManyHostsTests(SharedServices services, ITestOutputHelper ou
         two.Use(key);
         (await one.Http.PostAsJsonAsync("elsa/api/workflow-definitions", new { publish = true, model = Failing() }, Cancelled)).EnsureSuccessStatusCode();
         var started = await one.Http.PostAsJsonAsync("elsa/api/workflow-definitions/failing/dispatch", new { }, Cancelled);
-        var run = JsonDocument.Parse(await started.Content.ReadAsStringAsync(Cancelled)).RootElement.GetProperty("workflowInstanceId").GetString()!;
+        var run = JsonElement.Parse(await started.Content.ReadAsStringAsync(Cancelled)).GetProperty("workflowInstanceId").GetString()!;
         await UntilAsync(connection, $"SELECT incidentcount > 0 AND leaseuntil IS NULL FROM instances WHERE id = '{run}'");
         var answers = await Task.WhenAll(one.Http.PostAsync($"api/runs/{run}/skip", null, Cancelled), two.Http.PostAsync($"api/runs/{run}/skip", null, Cancelled));
         answers.Count(answer => answer.IsSuccessStatusCode).ShouldBe(1);

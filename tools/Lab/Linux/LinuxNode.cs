@@ -74,7 +74,11 @@ internal sealed class LinuxNode(LabFolder lab, BaseImage image, NodeSoftware sof
     {
         isWanted = false;
         while (!running.IsCompleted)
-            await Task.WhenAny(running, Task.Delay(await PowerOffAsync() ? LongestDelay : SignalAgainAfter, TimeProvider.System));
+        {
+            var patience = await PowerOffAsync() ? LongestDelay : SignalAgainAfter;
+            await running.WaitAsync(patience, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
         await running;
     }
 

@@ -72,7 +72,7 @@ internal static class ApiServerStandIn
                 if (TimeProvider.System.GetUtcNow() > until)
                     throw new RefusalException($"Error: {why}");
                 if (why != last)
-                    await Console.Error.WriteLineAsync(why);
+                    await Console.Error.WriteLineAsync(why, CancellationToken.None);
                 last = why;
             }
 

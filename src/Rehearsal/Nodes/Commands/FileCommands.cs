@@ -106,7 +106,7 @@ public sealed class FileCommands(Disk disk, Artifacts artifacts)
     private CommandResult RemoveFolder(Invocation invocation) => invocation.Arguments switch
     {
         [var path] when !disk.IsFolder(path) => Fail(1, $"rmdir: failed to remove '{path}': Not a directory"),
-        [var path] when disk.List(path).Any() => Fail(1, $"rmdir: failed to remove '{path}': Directory not empty"),
+        [var path] when disk.List(path).Count > 0 => Fail(1, $"rmdir: failed to remove '{path}': Directory not empty"),
         [_] => Do(invocation.Operands, path => disk.Delete(path)),
         _ => Fail(1, "rmdir: a simulated node knows only 'rmdir FOLDER'"),
     };

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net.Http.Headers;
-using System.Net.Http.Json;
 using System.Text.Json;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Services;
@@ -62,7 +61,7 @@ public sealed class ComposeTests : IAsyncDisposable
         await UntilAutoscalersAreServedAsync();
         await UntilReadyAsync(new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{ports["host-2"]}") }, "ready");
         var login = await http.PostAsJsonAsync("elsa/api/identity/login", new { username = "admin", password = Secret("admin_password") }, Cancelled);
-        http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", JsonDocument.Parse(await login.Content.ReadAsStringAsync(Cancelled)).RootElement.GetProperty("accessToken").GetString());
+        http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", JsonElement.Parse(await login.Content.ReadAsStringAsync(Cancelled)).GetProperty("accessToken").GetString());
         (await http.PostAsJsonAsync("elsa/api/workflow-definitions", new { publish = true, model = Greeting() }, Cancelled)).EnsureSuccessStatusCode();
         (await GreetAsync(http)).ShouldBe("hello");
 
@@ -139,7 +138,7 @@ public sealed class ComposeTests : IAsyncDisposable
         try
         {
             var text = await http.GetStringAsync("health/ready", cancellationToken);
-            return JsonDocument.Parse(text).RootElement.GetProperty("status").GetString();
+            return JsonElement.Parse(text).GetProperty("status").GetString();
         }
         catch (Exception exception) when (exception is HttpRequestException or JsonException)
         {

@@ -124,7 +124,7 @@ public sealed class ConditionsTests
         var run = new ActiveRun("1", "", RunPace.Halted, []) { Footprint = new(Reach.Alone), IsStoppingEtcd = isStopping };
         var snapshot = Sound.WithSilentMembers("infra", "2") with { Runs = [run] };
 
-        snapshot.Findings().ShouldHaveSingleItem().Remedies.Any().ShouldBe(!isStopping);
+        (snapshot.Findings().ShouldHaveSingleItem().Remedies.Count > 0).ShouldBe(!isStopping);
     }
 
     [Fact]

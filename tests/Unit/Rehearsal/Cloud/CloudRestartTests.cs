@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Masterplan.Exoscale.Instances;
 using Masterplan.Exoscale.Operations;
 using Masterplan.Rehearsal.Processes;

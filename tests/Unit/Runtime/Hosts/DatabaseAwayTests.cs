@@ -77,7 +77,8 @@ public sealed class DatabaseAwayTests(SharedDatabase database) : IClassFixture<S
 
         async Task PassAsync(Task write)
         {
-            while (await Task.WhenAny(write, Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System)) != write)
+            using var ticks = new PeriodicTimer(TimeSpan.FromMilliseconds(20), TimeProvider.System);
+            while (await ticks.WaitForNextTickAsync() && !write.IsCompleted)
                 time.Advance(TimeSpan.FromSeconds(1));
             await write;
         }

@@ -20,7 +20,7 @@ public sealed class EncryptionFieldTests
     [InlineData("wireguard", "wireguard", false)]
     [InlineData("wireguard", "none", true)]
     public void Only_an_admin_switches_it_off(string before, string after, bool needsAdmin) =>
-        SpecChanges.ForAdmins(SpecWith(before), SpecWith(after)).Any().ShouldBe(needsAdmin);
+        (SpecChanges.ForAdmins(SpecWith(before), SpecWith(after)).Count > 0).ShouldBe(needsAdmin);
 
     private static ClusterSpec SpecWith(string encryption) => ClusterSpecReader.Read($"network: {{encryption: {encryption}}}", "demo");
 }

@@ -38,7 +38,7 @@ public sealed class DatabaseOutageTests
             var answer = await server.SendAsync(method, path, "{}", token);
             answer.StatusCode.ShouldBe(HttpStatusCode.ServiceUnavailable, path);
             answer.Headers.RetryAfter!.Delta.ShouldBe(TimeSpan.FromSeconds(5));
-            var problem = JsonDocument.Parse(await answer.Content.ReadAsStringAsync(Token)).RootElement;
+            var problem = JsonElement.Parse(await answer.Content.ReadAsStringAsync(Token));
             problem.GetProperty("detail").GetString()!.ShouldSatisfyAllConditions(
                 text => text.ShouldStartWith($"The database 'postgres on 127.0.0.1:{postgres.Port}' could not be used: "),
                 text => text.ShouldContain(" This began at 20"),
@@ -69,7 +69,7 @@ public sealed class DatabaseOutageTests
     private static async Task<(HttpStatusCode Code, string Status, string? Reason, DateTimeOffset? Since)> ReadyAsync(TestServer server)
     {
         var answer = await server.SendAsync(HttpMethod.Get, "/health/ready");
-        var body = JsonDocument.Parse(await answer.Content.ReadAsStringAsync(Token)).RootElement;
+        var body = JsonElement.Parse(await answer.Content.ReadAsStringAsync(Token));
         return (answer.StatusCode, body.GetProperty("status").GetString()!, body.TryGetProperty("reason", out var reason) ? reason.GetString() : null, body.TryGetProperty("since", out var since) ? since.GetDateTimeOffset() : null);
     }
 

@@ -67,7 +67,7 @@ public sealed class WorkflowMergeTests(SharedServer shared) : IClassFixture<Shar
             Text(apart.Document).ShouldBe(Text(Draw(Of(left, right))));
 
             var (close, mirrored) = (Merge(basis, yours, Of(rival, "d e f")), Merge(basis, Of(rival, "d e f"), yours));
-            close.Conflicts.Any().ShouldBe(mirrored.Conflicts.Any(), $"{left} | {rival}");
+            (close.Conflicts.Count > 0).ShouldBe(mirrored.Conflicts.Count > 0, $"{left} | {rival}");
             var edits = $"{left} {rival}".Split(' ').Where(word => word.Length > 1 && close.Conflicts.Count == 0);
             edits.ShouldAllBe(word => close.Document.ToJsonString(null).Contains($"\"{word.Substring(word.Length - 2)}\""));
         }
