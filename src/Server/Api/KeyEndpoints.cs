@@ -13,7 +13,7 @@ internal static class KeyEndpoints
     public static void MapKeys(this IEndpointRouteBuilder admins)
     {
         admins.MapGet("/keys", (IServiceProvider services) => ListAsync(services))
-            .Answers<IReadOnlyList<KeyLine>>("All API keys with their roles, limits, creators and last uses.");
+            .Answers<List<KeyLine>>("All API keys with their roles, limits, creators and last uses.");
         admins.MapPost("/keys/{name}", AddAsync).Audited(Persons.KeyCreation)
             .Answers<NewKey>("Creates an API key. The answer is the only place where it can be read.", 400);
         admins.MapGet("/keys/{name}/credentials", (string name, HttpContext context) => CredentialsAsync(name, context))

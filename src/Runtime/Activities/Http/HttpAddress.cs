@@ -16,7 +16,12 @@ internal static partial class HttpAddress
             copied = reference.End;
         }
 
-        return Uri.TryCreate(address + template[copied..], UriKind.RelativeOrAbsolute, out var url)
+        address += template[copied..];
+        // Uri drops a final %20 if the address has characters beyond ASCII. An empty fragment keeps it, and is never sent.
+        if (address.EndsWith("%20", StringComparison.Ordinal))
+            address += '#';
+
+        return Uri.TryCreate(address, UriKind.RelativeOrAbsolute, out var url)
             ? url
             : throw Refusal("With the values of its references, the address is no URL.");
     }

@@ -39,13 +39,15 @@ public sealed class RunbookRegressionTests
     [Trait("Length", "long")]
     [InlineData("own-reboot", "own-reboot@3 pause@3")]
     [InlineData("own-clean-up", "own-clean-up@8 pause#0@8")]
-    public Task A_teardown_cancels_the_paused_run_of_a_user(string workflow, string strikes)
+    public async Task A_teardown_cancels_the_paused_run_of_a_user(string workflow, string strikes)
     {
         var script = Script.WithLateOperator(masters: 1, $"backup {strikes}");
         var teardown = script.Teardown with { Strikes = script.Episodes[0].Strikes };
 
-        return (script with { Episodes = [], Teardown = teardown })
-            .ShouldReachAsync($"for the run of {workflow} | {workflow} was cancelled");
+        var outcome = await (script with { Episodes = [], Teardown = teardown }).ShouldReachAsync($"for the run of {workflow}");
+
+        // A run with a clean-up may end after the teardown.
+        outcome.Told().ShouldContain($"{workflow} was cancelled");
     }
 
     [Fact]

@@ -31,6 +31,12 @@ public sealed class HttpEncodingTests
     }, text => text);
 
     [Theory]
+    [InlineData($"http://host/{Value}", "/%C3%BC%20")]
+    [InlineData($"http://host/?a={Value}", "/?a=%C3%BC%20")]
+    public void A_space_at_the_end_of_an_address_is_sent(string template, string sent) =>
+        HttpAddress.Expand(template, _ => "ü ").PathAndQuery.ShouldBe(sent);
+
+    [Theory]
     [InlineData("${secret:a}", "https://host/a?b=c%2B")]
     [InlineData("https://host/services/${secret:a}", "T0/B0/x:y@z")]
     [InlineData("https://host/file?${secret:a}", "sv=1&sig=a%2B")]
