@@ -6,7 +6,7 @@ internal interface IUsersRuns
     /// <summary>Records that the run works on this cluster. Operations have theirs from the start.</summary>
     Task RecordClusterAsync(string run, string cluster, CancellationToken cancellationToken);
 
-    /// <summary>The suspended and paused runs that have worked on this cluster, and on no other.</summary>
+    /// <summary>The suspended and paused runs of users that have worked on this cluster, and on no other.</summary>
     Task<IReadOnlyList<string>> HaltedOnAsync(string cluster, CancellationToken cancellationToken);
 
     /// <summary>Throws for a general step in a run that an endpoint without authorization has started.</summary>

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Approvals;
+using Masterplan.Activities.Hooks;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Records.Claims;
 using Masterplan.Activities.Reservations;
@@ -161,6 +162,10 @@ internal sealed class UsersRuns(
         var halted = new List<string>();
         foreach (var run in await WorkingOnAsync(cluster, cancellationToken))
         {
+            // An owed hook outlasts its cluster.
+            if (run.DefinitionId == RunDetachedHooks.Workflow)
+                continue;
+
             if (run.Tags is [_] && await services.GetRequiredService<ActiveRuns>().IsHaltedAsync(run.Id, cancellationToken))
                 halted.Add(run.Id);
         }
