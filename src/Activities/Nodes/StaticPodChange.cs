@@ -123,8 +123,11 @@ internal static class StaticPodChange
     private static async Task StopAsync(ClusterScope scope, INode node, List<StaticPod> old)
     {
         await scope.RemoveAsync(node, ManifestsOf(old));
-        if (old.Count > 0 && scope.Preview is null)
-            new ServiceGap(scope.Context).NoteStop();
+        if (old.Count == 0 || scope.Preview is not null)
+            return;
+
+        new ServiceGap(scope.Context).NoteStop();
+        AbandonedPods.NoteRemoval(scope, node);
     }
 
     private static async Task<Progress> StartWhenFreeAsync(ClusterScope scope, INode node, List<StaticPod> pods)
@@ -191,13 +194,15 @@ internal static class StaticPodChange
     private static async Task<List<Sandbox>> FindRemainsAsync(ClusterScope scope, INode node, List<StaticPod> pods)
     {
         var sandboxes = await SandboxesOfAsync(scope, node, pods);
-        var inUse = sandboxes.Where(sandbox => sandbox.IsReady).Select(sandbox => sandbox.Slice);
+        var running = sandboxes.FindAll(sandbox => sandbox.IsReady);
+        var inUse = running.ConvertAll(sandbox => sandbox.Slice);
         var ended = sandboxes.Where(sandbox => !sandbox.IsReady).Select(sandbox => sandbox.Slice).ToList();
 
         IReadOnlyList<string> removed = [];
         if (ended.Count > 0)
             removed = await node.InactiveAsync(ended, scope.CancellationToken);
 
+        await AbandonedPods.StopAsync(scope, node, running.ConvertAll(sandbox => sandbox.Id), inUse);
         await AbandonedPods.ClearAsync(scope, node, [.. ended.Except(removed).Except(inUse)]);
         return sandboxes.FindAll(sandbox => !removed.Contains(sandbox.Slice));
     }

@@ -29,6 +29,32 @@ public sealed class RevertedSettingsTests
     [Trait("Length", "long")]
     public Task A_worker_that_fails_the_gate_keeps_working_rules() => ShouldRevertWithCareAsync("demo-worker-1", ChangesWorker);
 
+    /// <summary>The revert restarts the kubelet while its API server is down. Such a kubelet stops no pod.</summary>
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData(1, "")]
+    [InlineData(1, $"{Proxy},")]
+    [InlineData(3, "")]
+    [InlineData(3, $"{Proxy}, scheduler: {{flags: {{v: 2}} }},")]
+    public async Task A_master_recovers_although_its_kubelet_has_reached_no_API_server(int masters, string components)
+    {
+        await using var stage = new Stage();
+        var sizes = $$"""
+            workers: {count: 1}
+            masters: {count: {{masters}}
+            """;
+        (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Write($"{sizes} }}"))).ShouldSucceed();
+        var bad = $$"""
+            {{sizes}}, kubelet: {maxPods: 50} }
+            kubernetes: { {{components}} apiServer: {flags: {enable-admission-plugins: NoSuchPlugin} } }
+            """;
+
+        var run = await stage.RunAsync("bootstrap", "demo", "--spec", stage.Write(bad), "--yes");
+
+        run.ShouldExitWith(3).Incidents.ShouldHaveSingleItem().ShouldContain("has its old settings back");
+        (await stage.MachineAsync("demo-master-1")).Containers.Pods.Select(pod => pod.Name).ShouldBeUnique();
+    }
+
     private static async Task ShouldRevertWithCareAsync(string node, string spec)
     {
         await using var stage = new Stage();
