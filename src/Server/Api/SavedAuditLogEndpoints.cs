@@ -12,7 +12,7 @@ internal static class SavedAuditLogEndpoints
     {
         cluster.MapGet("/audit-logs", (string name, ISecretStore store) => new SavedAuditLogs(store, name).List())
             .Demand(AccessRole.Admin)
-            .Answers<IReadOnlyList<string>>("The Kubernetes audit logs that were saved from deleted masters, newest first.", 404);
+            .Answers<List<string>>("The Kubernetes audit logs that were saved from deleted masters, newest first.", 404);
         cluster.MapGet("/audit-logs/{log}", Read).Audited("Read a master's audit log")
             .Prints("text/plain", "The Kubernetes audit log of a deleted master, with one event a line.", 404);
     }

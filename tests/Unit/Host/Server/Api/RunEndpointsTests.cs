@@ -136,7 +136,8 @@ public sealed class RunEndpointsTests : IAsyncLifetime
     {
         var document = (await SendAsync(HttpMethod.Get, "/api/openapi.json")).Body!;
         $"{document["openapi"]}".ShouldStartWith("3.1.");
-        document["paths"]!.ToJsonString().ShouldNotContain("anyOf", Case.Sensitive, "A route declares another type than it returns.");
+        document["paths"]!.AsObject().Where(path => path.Value!.ToJsonString().Contains("anyOf")).Select(path => path.Key)
+            .ShouldBeEmpty("These routes declare another type than they return.");
         $"{document["components"]!["schemas"]!["RunLine"]!["description"]}".ShouldStartWith("The status is `under way`");
         document["paths"]!.AsObject().Select(path => path.Key).ShouldBe(
             ["/api/clusters", "/api/clusters/{name}", "/api/clusters/{name}/certificates", "/api/clusters/{name}/backups", "/api/clusters/{name}/backups/fetch", "/api/clusters/{name}/backups/{id}/diff", "/api/clusters/{name}/plan", "/api/clusters/{name}/apply-plan", "/api/doctor", "/api/clusters/{name}/nodes/{node}/logs", "/api/clusters/{name}/nodes/{node}/ssh", "/api/clusters/{name}/nodes/{node}/console", "/api/clusters/{name}/dry-run/{workflow}", "/api/clusters/{name}/artifacts", "/api/clusters/{name}/volumes", "/api/clusters/{name}/losses", "/api/clusters/{name}/locks/{holder}", "/api/clusters/{name}/registries/{host}", "/api/clusters/{name}/secrets", "/api/clusters/{name}/secrets/{secret}", "/api/clusters/{name}/kubeconfig", "/api/clusters/{name}/kubeconfig/sign-in", "/api/clusters/{name}/ssh-key", "/api/clusters/{name}/upgrade-check", "/api/runs", "/api/runs/{id}", "/api/runs/{id}/events", "/api/runs/{id}/result", "/api/runs/{id}/summary", "/api/audit", "/api/audit/check",
