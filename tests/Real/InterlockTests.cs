@@ -72,7 +72,9 @@ public sealed class InterlockTests(RealCluster cluster) : RealTests(cluster)
         suspended.ShouldExitWith(3).Lines.ShouldContain(line => line.Says("has its old settings back"));
         var rules = await Lab.Cloud.Node(First).RunAsync("sh", "-c", $"{Nft} list table ip kube-proxy");
         rules.ShouldContain("chain endpoint-");
-        rules.ShouldNotMatch(@"chain endpoint-\S+ \{\s*\}");
+        // A chain that the step has cleared stays for a while under another name, and no rule may lead there.
+        rules.ShouldNotMatch(@"chain endpoint-\S+(?<!-empty) \{\s*\}", rules);
+        rules.ShouldNotMatch(@"goto \S+-empty", rules);
         await Lab.RunAsync("runs", "cancel", suspended.Run);
         await Lab.RunAsync("bootstrap", Name, "--spec", good);
         await Cluster.ShouldHaveServedAsync();
