@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using System.Security.Cryptography.X509Certificates;
+using Masterplan.Rehearsal.Kubernetes.Api;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Nodes.Processes;
 
@@ -9,12 +10,12 @@ public sealed class Authenticator(X509Certificate2Collection? clientRoots, IRead
     Func<string, bool> allowsAnonymous, TimeProvider clock)
 {
     /// <summary>Null means 401.</summary>
-    public UserInfo? Authenticate(X509Certificate2? certificate, string? authorization, string path)
+    public UserInfo? Authenticate(X509Certificate2? certificate, string? authorization, string path, Registry objects)
     {
         if (certificate is not null && clientRoots is not null)
             return FromCertificate(certificate);
         if (authorization is not null && authorization.StartsWith("Bearer ", StringComparison.Ordinal))
-            return FromToken(authorization["Bearer ".Length..]);
+            return FromToken(authorization["Bearer ".Length..], objects);
         return allowsAnonymous(path) ? UserInfo.Anonymous : null;
     }
 
@@ -32,7 +33,8 @@ public sealed class Authenticator(X509Certificate2Collection? clientRoots, IRead
         return new UserInfo(name, [.. groups, "system:authenticated"]);
     }
 
-    public UserInfo? FromToken(string token)
+    /// <summary>A token ends with its service account, even if another account gets the same name.</summary>
+    public UserInfo? FromToken(string token, Registry objects)
     {
         var parts = token.Split('.');
         if (parts.Length != 3)
@@ -47,11 +49,14 @@ public sealed class Authenticator(X509Certificate2Collection? clientRoots, IRead
             if (claims.RootElement.TryGetProperty("exp", out var end)
                 && DateTimeOffset.FromUnixTimeSeconds(end.GetInt64()) < clock.GetUtcNow())
                 return null;
-            return new UserInfo(subject,
-                ["system:serviceaccounts", $"system:serviceaccounts:{subject.Split(':')[2]}", "system:authenticated"]);
+            var (scope, name) = UserInfo.ServiceAccountOf(subject) ?? throw new FormatException();
+            var account = objects.Find("serviceaccounts", scope, name);
+            var named = claims.RootElement.GetProperty("kubernetes.io").GetProperty("serviceaccount");
+            if (account is null || (named.TryGetProperty("uid", out var uid) && uid.GetString() != account.Uid()))
+                return null;
+            return new UserInfo(subject, [.. UserInfo.GroupsOfServiceAccounts(scope), "system:authenticated"]);
         }
-        catch (Exception e) when (e is FormatException or JsonException or KeyNotFoundException or CryptographicException
-            or IndexOutOfRangeException)
+        catch (Exception e) when (e is FormatException or JsonException or KeyNotFoundException or CryptographicException)
         {
             return null;
         }
@@ -61,6 +66,11 @@ public sealed class Authenticator(X509Certificate2Collection? clientRoots, IRead
 public sealed record UserInfo(string Name, IReadOnlyList<string> Groups)
 {
     public static UserInfo Anonymous { get; } = new("system:anonymous", ["system:unauthenticated"]);
+
+    internal static (string Scope, string Name)? ServiceAccountOf(string user) =>
+        user.Split(':') is ["system", "serviceaccount", var scope, var name] ? (scope, name) : null;
+
+    internal static string[] GroupsOfServiceAccounts(string scope) => ["system:serviceaccounts", $"system:serviceaccounts:{scope}"];
 }
 
 public static class ServiceAccountTokens
@@ -80,8 +90,9 @@ public static class ServiceAccountTokens
         }
     }
 
-    public static string Issue(ECDsa key, string issuer, string scope, string name, TimeSpan life, DateTimeOffset now)
+    public static string Issue(ECDsa key, string issuer, JsonObject account, TimeSpan life, DateTimeOffset now)
     {
+        var (scope, name) = (account.Namespace(), account.Name());
         var header = Json.Of(("alg", "ES256"), ("typ", "JWT"));
         var claims = Json.Of(
             ("iss", issuer),
@@ -90,7 +101,7 @@ public static class ServiceAccountTokens
             ("iat", now.ToUnixTimeSeconds()),
             ("nbf", now.ToUnixTimeSeconds()),
             ("exp", now.Add(life).ToUnixTimeSeconds()),
-            ("kubernetes.io", Json.Of(("namespace", scope), ("serviceaccount", Json.Of(("name", name))))));
+            ("kubernetes.io", Json.Of(("namespace", scope), ("serviceaccount", Json.Of(("name", name), ("uid", account.Uid()))))));
         var body = $"{Encode(Encoding.UTF8.GetBytes(header.ToJsonString()))}.{Encode(Encoding.UTF8.GetBytes(claims.ToJsonString()))}";
         return $"{body}.{Encode(key.SignData(Encoding.ASCII.GetBytes(body), HashAlgorithmName.SHA256))}";
     }

@@ -20,12 +20,8 @@ public sealed class RequestHandler(ApiServer server)
         {
             if (!server.IsPrivate && await InjectsFault(context))
                 return;
-            var certificate = context.Connection.ClientCertificate;
             var path = context.Request.Path.Value ?? "/";
-            var user = server.Authenticator.Authenticate(certificate, context.Request.Headers.Authorization.FirstOrDefault(), path)
-                ?? throw new ApiException(401, "Unauthorized", "Unauthorized");
-            if (certificate is not null)
-                server.Audit?.Note(user, certificate, server.Cluster.World.Now);
+            var user = Authenticate(context, path);
             var info = RequestInfo.Read(context.Request);
             var access = info?.ToAccess() ?? new AccessRequest(context.Request.Method.ToLowerInvariant(), "", "", "", "", "", path);
             if (!server.Allows(user, access))
@@ -73,6 +69,17 @@ public sealed class RequestHandler(ApiServer server)
         context.Response.ContentType = contentType;
         context.Response.ContentLength = bytes.Length;
         await context.Response.Body.WriteAsync(bytes, context.RequestAborted);
+    }
+
+    private UserInfo Authenticate(HttpContext context, string path)
+    {
+        var certificate = context.Connection.ClientCertificate;
+        var headers = context.Request.Headers;
+        var caller = server.Authenticator.Authenticate(certificate, headers.Authorization.FirstOrDefault(), path, server.Cluster.Objects)
+            ?? throw new ApiException(401, "Unauthorized", "Unauthorized");
+        if (certificate is not null)
+            server.Audit?.Note(caller, certificate, server.Cluster.World.Now);
+        return Impersonation.UserOf(headers, caller, server.Allows);
     }
 
     private bool IsStored(RequestInfo info) =>

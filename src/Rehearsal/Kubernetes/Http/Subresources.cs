@@ -62,14 +62,14 @@ public sealed class Subresources(ApiServer server)
 
     private JsonObject Token(RequestInfo info, JsonObject body)
     {
-        Cluster.Objects.Get(Catalogue.Of("serviceaccounts"), info.Scope, info.Name);
+        var account = Cluster.Objects.Get(Catalogue.Of("serviceaccounts"), info.Scope, info.Name);
         var signer = server.TokenSigner ?? throw new ApiException(500, "InternalError", "no service account signing key");
         var life = TimeSpan.FromSeconds(body.Number("spec", "expirationSeconds") ?? 3600);
         var answer = body.Clone();
         answer["kind"] = "TokenRequest";
         answer["apiVersion"] = "authentication.k8s.io/v1";
         answer["status"] = Json.Of(
-            ("token", ServiceAccountTokens.Issue(signer, server.Issuer, info.Scope, info.Name, life, Cluster.World.Now)),
+            ("token", ServiceAccountTokens.Issue(signer, server.Issuer, account, life, Cluster.World.Now)),
             ("expirationTimestamp", Json.Stamp(Cluster.World.Now + life)));
         return answer;
     }
@@ -132,9 +132,10 @@ public static class Reviews
         return answer;
     }
 
-    private static JsonObject Token(ApiServer server, string token) => server.Authenticator.FromToken(token) is { } user
-        ? Json.Of(("authenticated", true), ("user", Describe(user)))
-        : Json.Of(("authenticated", false), ("error", "invalid bearer token"));
+    private static JsonObject Token(ApiServer server, string token) =>
+        server.Authenticator.FromToken(token, server.Cluster.Objects) is { } user
+            ? Json.Of(("authenticated", true), ("user", Describe(user)))
+            : Json.Of(("authenticated", false), ("error", "invalid bearer token"));
 
     private static JsonObject Access(ApiServer server, UserInfo user, JsonObject question)
     {
