@@ -188,8 +188,8 @@ operatingSystem:
 
 # Who may reach the nodes and the API server.
 access:
-  # Networks from which SSH to the nodes is allowed. The default serves rehearsals only; on Exoscale, write your own
-  # address here.
+  # Networks from which SSH to the nodes is allowed. The default suits only the simulated cloud; on Exoscale, write your
+  # own address here.
   operatorCidrs:
     - 127.0.0.0/8
   # Networks from which the API server can be reached. Exoscale's elastic IP needs a port that is open to all, so a
@@ -210,7 +210,7 @@ access:
     issuer: ""
     # The id of kubectl there.
     clientId: ""
-    # The certificates (PEM) of the provider's private authority. Empty: the system's authorities are trusted.
+    # The certificates (PEM) of the provider's private CA. Empty: the system's CAs are trusted.
     certificateAuthority: ""
     # The claim with a person's name. Kubernetes knows them as oidc:NAME.
     usernameClaim: email
@@ -290,12 +290,12 @@ maintenance:
   freezes: []
   # How many workers an upgrade may drain at the same time, 1 to 100. It always respects PodDisruptionBudgets.
   maxUnavailable: 1
-  # How many spare workers each pool gets while an upgrade or a replacement drains its workers, 0 to 100.
+  # How many surge nodes each pool gets while an upgrade or a replacement drains its workers, 0 to 100.
   maxSurge: 0
   # Whether a drain first adds a replica to a Deployment that would otherwise have downtime, or whose budget allows no
   # eviction. Clusters of earlier releases have it switched off.
   extraReplicas: true
-  # How many minutes a run waits for an extra replica, or for a moved pod that cannot start, 1 to 45.
+  # How many minutes a run waits for a surge pod, or for a moved pod that cannot start, 1 to 45.
   extraReplicaMinutes: 5
 
 # When workers that stay NotReady are repaired. Clusters of earlier releases have it switched off.

@@ -17,12 +17,13 @@ internal static class CommonOptions
 
     public static Option<bool> Json { get; } = Of<bool>("--json", null, "Print one JSON object a line.", isRecursive: true);
 
-    public static Option<double?> Speed { get; } = Of<double?>("--speed", "N", "Rehearsal: simulated seconds a second (default 60).");
+    public static Option<double?> Speed { get; } =
+        Of<double?>("--speed", "N", "Simulated cloud: simulated seconds a second (default 60).");
 
     public static Option<string?> Faults { get; } =
-        Of<string?>("--faults", "NAMES", "Rehearsal: faults to inject, comma-separated; 'none' ends all.");
+        Of<string?>("--faults", "NAMES", "Simulated cloud: faults to inject, comma-separated; 'none' ends all.");
 
-    public static Option<int?> Seed { get; } = Of<int?>("--seed", "N", "Rehearsal: the random seed of the faults (default 1).");
+    public static Option<int?> Seed { get; } = Of<int?>("--seed", "N", "Simulated cloud: the random seed of the faults (default 1).");
 
     public static Option<string?> Cloud { get; } = Of<string?>("--cloud", "CLOUD",
         "Where to work: 'rehearsal' or 'exoscale' (default: exoscale where its credentials are set).",

@@ -13,7 +13,7 @@ internal static class InitCommand
     private static readonly Option<string?> Zone = CommonOptions.Of<string?>("--zone", "ZONE", "The Exoscale zone (default: ch-gva-2).");
 
     private static readonly Option<string[]> Networks = CommonOptions.Of<string[]>("--operator-cidr", "CIDR",
-        "An address or network that may reach SSH. May be repeated. Without it, the spec serves only a rehearsal.");
+        "An address or network that may reach SSH. May be repeated. Without it, the spec suits only the simulated cloud.");
 
     private static readonly Option<bool> ClosedApi = CommonOptions.Of<bool>("--closed-api", null,
         "Only the networks of --operator-cidr may reach the API, which gets no elastic IP.");

@@ -15,7 +15,7 @@ internal static class RehearsalCommand
     };
 
     private static Command Start() => Create(
-        "start", $"Start the rehearsal, or change one that runs. Faults: {string.Join(", ", FaultNames.All)}.",
+        "start", $"Start the simulated cloud, or change a running one. Faults: {string.Join(", ", FaultNames.All)}.",
         async (process, parsed, cancellationToken) =>
         {
             var running = await process.StartAsync(parsed.Rehearsal(), cancellationToken);
@@ -24,14 +24,14 @@ internal static class RehearsalCommand
         }).WithRehearsal();
 
     private static Command Stop() =>
-        Create("stop", "Stop the rehearsal's process; its state stays.", async (process, _, cancellationToken) =>
+        Create("stop", "Stop the simulated cloud; its state stays.", async (process, _, cancellationToken) =>
     {
         var stopped = await process.StopAsync(cancellationToken);
         return (new { stopped }, stopped ? "The rehearsal was stopped; its state stays." : "No rehearsal was running here.");
     });
 
     private static Command Status() => Create(
-        "status", "Show where the rehearsal serves, and the credentials that any Exoscale client can use there (--json).",
+        "status", "Show the simulated cloud's address, and the credentials that any Exoscale client can use there (--json).",
         async (process, _, cancellationToken) =>
         {
             var (description, status) = (process.Describe(), await process.StatusAsync(cancellationToken));

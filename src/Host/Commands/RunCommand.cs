@@ -15,7 +15,7 @@ internal static class RunCommand
         CommonOptions.Of<string[]>("--input", "NAME=VALUE", "An input of the workflow. May be repeated.");
 
     private static readonly Option<string?> Results =
-        CommonOptions.Of<string?>("--results", "FILE", "For a rehearsal: canned results of commands, Jobs and HTTP requests.");
+        CommonOptions.Of<string?>("--results", "FILE", "Simulated cloud: mocks of commands, Jobs and HTTP requests.");
 
     private static readonly Option<string?> Case = CommonOptions.Of<string?>("--case", "NAME", "One of the cases in that file.");
 

@@ -32,7 +32,7 @@ internal static class SimulateCommand
         CommonOptions.Days("How long the cluster lives.", standard: 400);
 
     public static Command Create() => CommonOptions.Create("simulate",
-        "Play a cluster's life with seeded faults on a virtual clock, and check Masterplan's promises. Needs no account.",
+        "Play a cluster's life with seeded faults on a virtual clock, and check Masterplan's invariants. Needs no account.",
         Spec, Workflows, Seed, Seeds, Days).Running(RunAsync);
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)

@@ -138,7 +138,7 @@ internal sealed class ProviderFaults(IdentityProvider provider, TimeProvider clo
         ProviderFault.Silent => $"does not answer: {cause}.",
         ProviderFault.Failing => $"is not available: {cause}.",
         ProviderFault.Untrusted => $"has no trusted certificate: {cause}. Check {IdentityProvider.IssuerSetting}, "
-            + "and add a private authority to this machine's certificates or to SSL_CERT_FILE.",
+            + "and add a private CA to this machine's certificates or to SSL_CERT_FILE.",
         ProviderFault.WrongIssuer => $"has no usable OpenID configuration: {cause}. Check {IdentityProvider.IssuerSetting}.",
         _ => $"refuses Masterplan's login: {cause}. Check {IdentityProvider.ClientSetting} and {IdentityProvider.SecretSetting}.",
     };

@@ -5,7 +5,7 @@ using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Drills;
 
-[Activity("Masterplan", "Drills", "Notifies the channels if a cluster's last drill has failed, and when one passes again.",
+[Activity("Masterplan", "Drills", "Notifies the channels if a cluster's last restore test has failed, and when one passes again.",
     DisplayName = "Report drill")]
 public sealed class ReportDrill : ClusterActivity, IUnplanned
 {

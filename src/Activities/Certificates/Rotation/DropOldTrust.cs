@@ -8,7 +8,7 @@ using Masterplan.Activities.Steps;
 namespace Masterplan.Activities.Rotation;
 
 [Activity("Masterplan", "Certificates",
-    "Removes rotated authorities from the ConfigMap that aggregated APIs trust, and has old tokens in Secrets issued again.",
+    "Removes rotated CAs from the ConfigMap that aggregated APIs trust, and has old tokens in Secrets issued again.",
     DisplayName = "Drop old trust")]
 public sealed class DropOldTrust : ClusterActivity, IPreviewed
 {

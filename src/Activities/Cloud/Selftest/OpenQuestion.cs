@@ -20,7 +20,7 @@ internal sealed record OpenQuestion(string Id, string Text)
         new("volume-key", "Does the volume key's rule for its zone admit the driver?");
 
     public static OpenQuestion Memory { get; } =
-        new("memory", "Does a small master have the 768 MiB that drills and undelete need?");
+        new("memory", "Does a small master have the 768 MiB that restore tests and undelete need?");
 
     public static OpenQuestion Extension { get; } =
         new("extension", "Does Flatcar publish its extension for Exoscale with its updates?");

@@ -4,8 +4,8 @@ namespace Masterplan.Activities.Specs;
 
 public sealed record AccessSpec
 {
-    [Description("Networks from which SSH to the nodes is allowed. The default serves rehearsals only; on Exoscale, write your own "
-        + "address here.")]
+    [Description("Networks from which SSH to the nodes is allowed. The default suits only the simulated cloud; "
+        + "on Exoscale, write your own address here.")]
     [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
     public IReadOnlyList<string> OperatorCidrs { get; init; } = ["127.0.0.0/8"];
 
@@ -41,7 +41,7 @@ public sealed record OidcSpec
     [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
     public string ClientId { get; init; } = "";
 
-    [Description("The certificates (PEM) of the provider's private authority. Empty: the system's authorities are trusted.")]
+    [Description("The certificates (PEM) of the provider's private CA. Empty: the system's CAs are trusted.")]
     [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
     [Multiline]
     public string CertificateAuthority { get; init; } = "";

@@ -23,7 +23,7 @@ public sealed record MaintenanceSpec
     [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
     public int MaxUnavailable { get; init; } = 1;
 
-    [Description("How many spare workers each pool gets while an upgrade or a replacement drains its workers, 0 to 100.")]
+    [Description("How many surge nodes each pool gets while an upgrade or a replacement drains its workers, 0 to 100.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
     public int MaxSurge { get; init; }
 
@@ -32,7 +32,7 @@ public sealed record MaintenanceSpec
     [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
     public bool ExtraReplicas { get; init; } = true;
 
-    [Description("How many minutes a run waits for an extra replica, or for a moved pod that cannot start, 1 to 45.")]
+    [Description("How many minutes a run waits for a surge pod, or for a moved pod that cannot start, 1 to 45.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
     public int ExtraReplicaMinutes { get; init; } = 5;
 }

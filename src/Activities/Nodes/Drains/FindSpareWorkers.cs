@@ -5,11 +5,11 @@ using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Lifecycle.Spares;
 
-[Activity("Masterplan", "Clusters", "Lists the cluster's spare workers, also those that an earlier run has left.",
+[Activity("Masterplan", "Clusters", "Lists the cluster's surge nodes, also those that an earlier run has left.",
     DisplayName = "Find spare workers")]
 public sealed class FindSpareWorkers : ClusterActivity, IPreviewed
 {
-    [Output(DisplayName = "Spares", Description = "The names of the spare workers.")]
+    [Output(DisplayName = "Spares", Description = "The names of the surge nodes.")]
     public Output<ICollection<string>> Spares { get; set; } = default!;
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)

@@ -5,7 +5,7 @@ using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Lifecycle.Spares;
 
-[Activity("Masterplan", "Clusters", "Deletes the records of spare workers whose instances are gone.",
+[Activity("Masterplan", "Clusters", "Removes surge nodes whose instances are gone from Masterplan's state.",
     DisplayName = "Forget spare workers")]
 public sealed class ForgetSpareWorkers : ClusterActivity, IUnplanned
 {

@@ -7,7 +7,7 @@ using Masterplan.Activities.Steps;
 namespace Masterplan.Activities.Lifecycle.Spares;
 
 [Activity("Masterplan", "Clusters",
-    "Names and records the spare workers that maintenance.maxSurge and the account's quota allow for the drains of some workers.",
+    "Names and records the surge nodes that maintenance.maxSurge and the account's quota allow for the drains of some workers.",
     DisplayName = "Plan spare workers")]
 public sealed class PlanSpareWorkers : ClusterActivity, IPreviewed
 {
@@ -19,7 +19,7 @@ public sealed class PlanSpareWorkers : ClusterActivity, IPreviewed
         Description = "Workers that have this Kubernetes version are not drained. Empty counts all.")]
     public Input<string> TargetVersion { get; set; } = new("");
 
-    [Output(DisplayName = "Spares", Description = "The names of the spare workers; empty if there are none.")]
+    [Output(DisplayName = "Spares", Description = "The names of the surge nodes; empty if there are none.")]
     public Output<ICollection<string>> Spares { get; set; } = default!;
 
     [Output(DisplayName = "Pending", Description = "The names of the workers whose drain is to come.")]

@@ -6,7 +6,7 @@ using Masterplan.Activities.Steps;
 namespace Masterplan.Activities.Kubernetes.Drain;
 
 [Activity("Masterplan", "Kubernetes",
-    "Removes the extra replicas that interrupted drains have left. "
+    "Removes the surge pods that interrupted drains have left. "
         + "Keeps a number that somebody else has set since.",
     DisplayName = "Remove extra replicas")]
 public sealed class RemoveExtraReplicas : ClusterActivity, IPreviewed, IOnlyChanges

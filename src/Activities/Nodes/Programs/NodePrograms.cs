@@ -102,7 +102,7 @@ internal static class NodePrograms
             .TriedBy("test=$(type -P test); \"$test\" -e / && ! \"$test\" -x /proc/version && echo works"),
         Useful("true", Coreutils, "", "logins cannot be checked")
             .TriedBy("\"$(type -P true)\" && echo works"),
-        Useful("sleep", Coreutils, "fractions of a second", "backups cannot be drilled")
+        Useful("sleep", Coreutils, "fractions of a second", "backups cannot be tested")
             .TriedBy("sleep 0.001 && echo works"),
         Vital("date", Coreutils, "`+%s`", "a master's clock cannot be checked")
             .TriedBy("date +%s", "^[0-9]+$"),
@@ -110,7 +110,7 @@ internal static class NodePrograms
             .TriedBy("flock --nonblock --conflict-exit-code 75 \"$scratch.flock\" \"$BASH\" -c 'echo works'"),
         Vital("nsenter", UtilLinux, "`--net`, `--target`", NoPodTraffic)
             .TriedBy("nsenter --target $$ --net \"$BASH\" -c 'echo works'"),
-        Useful("unshare", UtilLinux, "`--mount`, `--propagation`", "backups cannot be drilled")
+        Useful("unshare", UtilLinux, "`--mount`, `--propagation`", "backups cannot be tested")
             .TriedBy("unshare --help", "--propagation"),
         Useful("xargs", Findutils, "`-r`", "the remedy that releases pod addresses fails")
             .TriedBy("xargs -r \"$BASH\" -c 'echo $0' <<<works"),
@@ -136,9 +136,9 @@ internal static class NodePrograms
             .TriedBy("echo works >\"$scratch.cp\"; cp -p \"$scratch.cp\" \"$scratch.copy\" && echo \"$(<\"$scratch.copy\")\""),
         Vital("rm", Coreutils, "`-r`, `-f`", "no file can be deleted")
             .TriedBy(": >\"$scratch.rm\"; rm -rf \"$scratch.rm\" && [[ ! -e $scratch.rm ]] && echo works"),
-        Useful("rmdir", Coreutils, "", "drills leave an empty folder, and no file of the spec can replace a folder")
+        Useful("rmdir", Coreutils, "", "restore tests leave an empty folder, and no file of the spec can replace a folder")
             .TriedBy("rmdir /proc/version", "Not a directory"),
-        Useful("touch", Coreutils, "", "backups cannot be drilled")
+        Useful("touch", Coreutils, "", "backups cannot be tested")
             .TriedBy("touch \"$scratch.touch\" && [[ -e $scratch.touch ]] && echo works"),
     ];
 
@@ -225,7 +225,7 @@ internal static class NodePrograms
                 "units cannot be read or started")
             .TriedBy("systemctl --version", "^systemd [0-9]+"),
         Vital("systemd-run", Systemd, "`--collect`, `--on-active`, `--property`",
-                "an only master cannot be changed, and drills and 'Run command' fail")
+                "an only master cannot be changed, and restore tests and 'Run command' fail")
             .TriedBy("systemd-run --help", "--on-active"),
         Useful("journalctl", Systemd, "`-u`, `--since`, `--utc`, `-o short-iso-precise`",
                 "`logs` and error messages lack the logs of units")
@@ -239,7 +239,7 @@ internal static class NodePrograms
         Vital("crictl", CriTools, "`pods`, `ps`, `logs`, `pull`, `inspecti`, `stop`, `stopp`, `exec --sync`, `-o json`",
                 "static pods cannot be read or replaced")
             .TriedBy("crictl --version", "crictl version"),
-        Useful("ctr", Containerd, "`run --rm`, `images mount`", "flags cannot be checked, and backups cannot be drilled")
+        Useful("ctr", Containerd, "`run --rm`, `images mount`", "flags cannot be checked, and backups cannot be tested")
             .TriedBy("ctr images --help", "unmount"),
         Useful("flatcar-update", Init, "`--to-version`, `--disable-afterwards`, `--listen-port-1`, `--listen-port-2`", NoPin)
             .TriedBy("[[ $(<\"$(type -P flatcar-update)\") == *--listen-port-2* ]] && echo works"),
@@ -257,6 +257,6 @@ internal static class NodePrograms
         new NodeProgram(Etcdctl, null, "", "etcd cannot be read or changed").TriedBy($"{Etcdctl} version", "^etcdctl version"),
         new("etcdutl", null, "", "snapshots of etcd cannot be checked or restored"),
         new("helm", null, "", "no chart can be installed"),
-        new("kube-apiserver", null, "", "backups cannot be drilled"),
+        new("kube-apiserver", null, "", "backups cannot be tested"),
     ];
 }

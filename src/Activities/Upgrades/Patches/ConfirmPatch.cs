@@ -27,7 +27,7 @@ public sealed class ConfirmPatch : PatchActivity, IPreviewed, IGivesVerdict
     public Input<string> Health { get; set; } = new("");
 
     [Input(DisplayName = "Rehearsal's problem", Order = -6,
-        Description = "What the rehearsal has found. It postpones the patch.")]
+        Description = "The problem that the upgrade trial has found. It postpones the patch.")]
     public Input<string> Problem { get; set; } = new("");
 
     [Input(DisplayName = "When due", DefaultValue = false, Order = -5,

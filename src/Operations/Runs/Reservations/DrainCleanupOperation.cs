@@ -15,7 +15,7 @@ internal sealed class DrainCleanupOperation : Operation
 
     public override string Command => Id;
 
-    public override string Summary => "Remove the spare workers and extra replicas that a cancelled run has left.";
+    public override string Summary => "Remove the surge nodes and surge pods that a cancelled run has left.";
 
     public override string Label => "Clean up drains";
 

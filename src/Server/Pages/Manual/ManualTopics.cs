@@ -23,7 +23,7 @@ internal static class ManualTopics
         ("tasks/certificates", [WorkflowIds.Renewal, WorkflowIds.Rotation]),
         ("tasks/backups", [WorkflowIds.Backup]),
         ("tasks/backups#encryption-keys", [WorkflowIds.KeyRotation]),
-        ("tasks/backups#test-a-backup-with-a-drill", [WorkflowIds.Drill]),
+        ("tasks/backups#test-a-backup", [WorkflowIds.Drill]),
         ("tasks/undelete", [WorkflowIds.Undelete]),
         ("tasks/disaster-recovery", [WorkflowIds.Recovery, WorkflowIds.Restore]),
         ("tasks/health-and-approvals", [WorkflowIds.Health]),
