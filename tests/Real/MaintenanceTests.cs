@@ -34,12 +34,14 @@ public sealed class MaintenanceTests(RealCluster cluster) : RealTests(cluster)
     public async Task Certificates_are_renewed_on_each_node()
     {
         await BuildOnceAsync();
+        await Cluster.RunPageOnTwoWorkersAsync();
         var before = await ServedCertificatesAsync();
 
         await Lab.RunAsync("certificates", Name, "--renew", "--all");
 
         (await ServedCertificatesAsync()).Intersect(before).ShouldBeEmpty();
         await Cluster.ShouldHaveServedAsync();
+        await Cluster.ScalePageAsync(1);
     }
 
     [RealFact(minutes: 60)]
