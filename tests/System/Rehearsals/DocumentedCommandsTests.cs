@@ -62,6 +62,25 @@ public sealed partial class DocumentedCommandsTests
     }
 
     [Fact]
+    public async Task The_kubeconfig_of_a_ServiceAccount_has_only_its_rights_and_ends_with_it()
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        var admin = (await stage.RunAsync("kubeconfig", "demo", "--path")).ShouldSucceed().Output.Trim();
+        var script = Script(await ReadAsync("tasks/kubectl-access.md"), "### Without an identity provider", "## SSH to a node");
+        Task<Ended> ShellAsync(string lines) => stage.BashAsync($"export KUBECONFIG='{admin}' KUBECACHEDIR=$PWD/cache\n{lines}");
+        Task<Ended> AsAdaAsync(string command) => ShellAsync($"kubectl --kubeconfig shop.kubeconfig {command}");
+
+        (await ShellAsync($"kubectl create namespace shop\n{script}")).ShouldSucceed();
+
+        (await AsAdaAsync("get pods")).ShouldSucceed();
+        (await AsAdaAsync("get secrets")).ShouldExitWith(1).Errors.ShouldContain("forbidden");
+        (await AsAdaAsync("get pods --namespace default")).ShouldExitWith(1).Errors.ShouldContain("forbidden");
+        (await ShellAsync("kubectl delete serviceaccount ada --namespace shop")).ShouldSucceed();
+        (await AsAdaAsync("get pods")).ShouldExitWith(1).Errors.ShouldContain("Unauthorized");
+    }
+
+    [Fact]
     public async Task Init_writes_a_spec_and_overwrites_none()
     {
         await using var stage = Stage.OfProcesses();
