@@ -38,6 +38,20 @@ public sealed class DnsReplicasTests
         await stage.ShouldHaveNothingToDoAsync();
     }
 
+    [Fact]
+    public async Task The_other_add_ons_get_their_second_replica_by_the_advised_bootstrap()
+    {
+        await using var stage = new Stage();
+        (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(workers: 1, more: ""))).ShouldSucceed();
+        (await stage.RunAsync("worker-add", "demo", "--workers", "2")).ShouldSucceed();
+
+        var before = (await stage.RunPlainAsync("status", "demo")).ShouldSucceed().Output;
+        (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed();
+
+        before.ShouldMatch("scaled to 1 of its 2 replicas.*masterplan bootstrap demo.*adds the missing replicas");
+        (await stage.RunPlainAsync("status", "demo")).ShouldSucceed().Output.ShouldNotContain("is scaled to");
+    }
+
     private static async Task<int> NodesAsync(Stage stage)
     {
         var pods = await stage.KubectlAsync("get", "pods", "-A", "-l", "k8s-app=kube-dns", "-o", "jsonpath={.items[*].spec.nodeName}");

@@ -82,9 +82,11 @@ internal sealed class AddOnRule : IHealthRule
         if (live.Wanted >= expected.Wanted)
             return addOn.Holds();
 
-        // People may choose the number of replicas, and a bootstrap keeps it.
+        // Adding workers scales only CoreDNS. People may also choose the number of replicas, and a bootstrap keeps it.
+        var advice = $"After you have added workers, `masterplan bootstrap {snapshot.Cluster}` adds the missing replicas. "
+            + "It keeps a number that you have set with `kubectl scale`.";
         return care
             .Fails("An add-on is scaled down", $"{live.Title} is scaled to {live.Wanted} of its {expected.Wanted} replicas.")
-            .Advise("Unless that is intended, undo it with `kubectl scale`.");
+            .Advise(advice);
     }
 }
