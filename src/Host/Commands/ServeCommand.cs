@@ -67,9 +67,10 @@ internal static class ServeCommand
                 + $"password '{password}'. It is shown this once; `masterplan users password {Accounts.FirstAdmin}` sets another.");
         if (host.Services.GetRequiredService<TimeProvider>() is HostClock clock)
             Console.WriteLine($"The calendar is ahead of the machine's clock ({HostClock.Setting}): it begins at {clock.GetUtcNow():u}.");
+        var address = new Uri(urls).Port == 0 ? host.Address.GetLeftPart(UriPartial.Authority) : urls;
         Console.WriteLine(
-            $"Working the queue of '{folder.Root}' on {await cloud.Endpoint}; clusters and Studio at {urls}. Stop with Ctrl-C.");
-        Console.WriteLine($"Console: {urls}");
+            $"Working the queue of '{folder.Root}' on {await cloud.Endpoint}; clusters and Studio at {address}. Stop with Ctrl-C.");
+        Console.WriteLine($"Console: {address}");
         await host.WaitForShutdownAsync(cancellationToken);
         return ExitCodes.Success;
     }

@@ -46,6 +46,20 @@ public sealed class ServingTests
     }
 
     [Fact]
+    public async Task With_port_0_the_server_prints_the_port_that_it_got()
+    {
+        await using var stage = new Stage();
+        using var serving = stage.Start("serve", "--urls", "http://127.0.0.1:0");
+
+        var line = await serving.NextAsync(line => line.Text.StartsWith("Console: ", StringComparison.Ordinal));
+
+        var address = new Uri(line.ShouldNotBeNull().Text["Console: ".Length..]);
+        address.Port.ShouldBePositive();
+        using var http = new HttpClient { BaseAddress = address };
+        (await http.GetAsync("/health/live", TestContext.Current.CancellationToken)).StatusCode.ShouldBe(HttpStatusCode.OK);
+    }
+
+    [Fact]
     public async Task The_key_that_a_server_creates_outlasts_the_server()
     {
         await using var stage = new Stage();
