@@ -253,6 +253,7 @@ internal sealed class HostClient : IAsyncDisposable
             HttpStatusCode.Forbidden => new CommandException($"The role of the API key is too low for this ({path}).", ExitCodes.Server),
             _ when problem?[Problems.ExitCode] is { } code =>
                 new CommandException(detail, code.GetValue<int>(), isTransient: response.StatusCode == HttpStatusCode.ServiceUnavailable),
+            HttpStatusCode.Conflict when problem?["detail"] is not null => new CommandException(detail, ExitCodes.Server),
             HttpStatusCode.BadRequest => new CommandException(detail, ExitCodes.BadInput),
             HttpStatusCode.NotFound => new CommandException(detail, ExitCodes.BadInput) { IsUnknownRoute = true },
             var other => new CommandException($"The server answered {(int)other}: {detail}", ExitCodes.Server,

@@ -35,6 +35,7 @@ public sealed class ServerTests
         (await remote.RunAsync("kubeconfig", "demo")).ShouldExitWith(16).Errors.ShouldContain("The role of the API key is too low");
         var admin = await stage.ServeAsync(Token, "admin", remote);
         (await admin.RunAsync("kubeconfig", "demo")).ShouldSucceed().Output.ShouldContain("client-certificate-data");
+        (await admin.RunAsync("kubeconfig", "demo", "--sign-in")).ShouldExitWith(16).Errors.ShouldContain("masterplan: Cluster 'demo': access.oidc:");
         (await admin.RunAsync("audit", "--cluster", "demo")).ShouldSucceed().Lines.Select(line => line["what"]).ShouldContain("Release a lock");
         (await remote.RunAsync("teardown", "demo")).ShouldSucceed();
         await stage.ShouldBeEmptyAsync();
