@@ -35,15 +35,23 @@ internal sealed class ClaimUser(JsonObject pod)
     /// <summary>Runs the claims' commands, and flushes their volumes. Returns the first problem.</summary>
     public async Task<string?> PrepareAsync(ClusterScope scope, IReadOnlyList<BoundClaim> claims)
     {
+        // A retry repeats no command that has ended.
+        var pending = new Queue<BoundClaim>(claims.DistinctBy(one => one.Entry).Where(one => one.Entry!.Command.Count > 0));
+        string? problem = null;
         try
         {
-            await using var node = await scope.OpenAsync(pod.String("spec.nodeName"));
-            string? problem = null;
-            foreach (var claim in claims.DistinctBy(one => one.Entry).Where(one => one.Entry!.Command.Count > 0))
-                problem ??= await RunCommandAsync(node, claim, scope.CancellationToken);
-            foreach (var claim in claims)
-                await node.MustRunAsync(FlushOf(claim) with { Limit = Limit }, scope.CancellationToken);
+            await SnapshotRetries.RunAsync(scope, async () =>
+            {
+                await using var node = await scope.OpenAsync(pod.String("spec.nodeName"));
+                while (problem is null && pending.Count > 0)
+                {
+                    problem = await RunCommandAsync(node, pending.Peek(), scope.CancellationToken);
+                    pending.Dequeue();
+                }
 
+                foreach (var claim in claims)
+                    await node.MustRunAsync(FlushOf(claim) with { Limit = Limit }, scope.CancellationToken);
+            });
             return problem;
         }
         catch (NodeException fault)

@@ -10,7 +10,7 @@ using Masterplan.Exoscale.Operations;
 namespace Masterplan.Activities.Backups;
 
 /// <summary>Takes the snapshots of one backup, and deletes those of expired ones.</summary>
-internal sealed class SnapshotSet(ClusterScope scope, KubernetesApi api, string backup, List<BoundClaim> claims)
+internal sealed class SnapshotSet(ClusterScope scope, string backup, List<BoundClaim> claims)
 {
     private const int Rounds = 3;
     private const int AtOnce = 16;
@@ -28,7 +28,7 @@ internal sealed class SnapshotSet(ClusterScope scope, KubernetesApi api, string 
             ? new SavedVolume($"{claim}", ready.InCloud.Id, ready.IsPrepared ? null : WhyUnprepared(claim))
             : new SavedVolume($"{claim}", null, _refusals.GetValueOrDefault(claim) ?? interruption));
 
-    public async Task TakeAsync()
+    public async Task TakeAsync(KubernetesApi api)
     {
         var users = await ClaimUser.ListAsync(api, Token);
         var missing = await MissingAsync();
@@ -44,7 +44,7 @@ internal sealed class SnapshotSet(ClusterScope scope, KubernetesApi api, string 
     }
 
     /// <summary>Returns whether snapshots or retained volumes are left.</summary>
-    public async Task<bool> PruneAsync()
+    public async Task<bool> PruneAsync(KubernetesApi api)
     {
         var volumes = await api.ItemsAsync(BoundClaim.Volumes, Token);
         var backups = await scope.Service<EtcdBackups>().ListAsync(scope.Cluster, Token);

@@ -48,15 +48,15 @@ internal static class VolumeBackup
         var limited = new ClusterScope(scope.Context, scope.Plan, limit.Token);
         SnapshotSet? set = null;
         var isInUse = true;
-        var fault = await TryAsync(scope, async () =>
+        var fault = await TryAsync(scope, () => SnapshotRetries.RunAsync(limited, async () =>
         {
             var api = await limited.AnyApiServerAsync();
-            set = new(limited, api, id, await RetainAsync(limited, api));
-            await TryAsync(scope, set.PruneAsync);
-            await set.TakeAsync();
-            if (await TryAsync(scope, async () => isInUse = await set.PruneAsync()) is { } unpruned)
+            set ??= new(limited, id, await RetainAsync(limited, api));
+            await TryAsync(scope, () => set.PruneAsync(api));
+            await set.TakeAsync(api);
+            if (await TryAsync(scope, async () => isInUse = await set.PruneAsync(api)) is { } unpruned)
                 scope.Warn($"Old snapshots stay until the next backup. {unpruned}");
-        });
+        }));
 
         var volumes = set?.Results(fault) ?? [.. due.Select(volume => volume with { Problem = fault })];
         backup = backup with { Snapshots = Attach(isInUse ? volumes : null, backup.Snapshots) };

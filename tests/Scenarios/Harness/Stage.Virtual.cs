@@ -66,6 +66,10 @@ public sealed partial class Stage
         return sent.Task.WaitAsync(Guard, _clock);
     }
 
+    /// <summary>From now on, answers the chosen requests with 500.</summary>
+    public void FailRequests(Func<HttpRequestMessage, bool> isChosen) =>
+        _network.InTransit = request => isChosen(request) ? Task.FromException(new IOException()) : Task.CompletedTask;
+
     /// <summary>A new small cluster called demo.</summary>
     public Task BootstrapAsync(int masters = 1, int workers = 1) => BootstrapAsync(Spec(masters, workers));
 

@@ -330,7 +330,7 @@ public sealed class VolumeBackupTests
         (await stage.RunPlainAsync("status", "demo")).Output.ShouldNotMatch("no copy|no longer");
     }
 
-    private static async Task<Stage> WithDatabaseAsync()
+    internal static async Task<Stage> WithDatabaseAsync()
     {
         var stage = new Stage();
         await stage.BootstrapAsync(stage.Spec(more: Fields));
