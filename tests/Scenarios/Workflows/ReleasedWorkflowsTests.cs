@@ -7,7 +7,7 @@ namespace Masterplan.Scenarios.Workflows;
 public sealed class ReleasedWorkflowsTests
 {
     private const string First = "a1644880";
-    private const string Newest = "f4f63ef7";
+    private const string Newest = "0df2f648";
     private const string ConfigMap = "apiVersion: v1\nkind: ConfigMap\nmetadata: { name: later, namespace: default }\n";
     private static readonly string[] Children = ["etcd-backup", "master-configure", "worker-configure", "worker-replace", "webhook"];
 

@@ -91,6 +91,7 @@ public sealed class WorkflowMergeTests(SharedServer shared) : IClassFixture<Shar
     [InlineData("daf683ad")]
     [InlineData("5ae7fb0b")]
     [InlineData("f4f63ef7")]
+    [InlineData("0df2f648")]
     public void A_released_workflow_keeps_a_setting_and_a_new_step_and_nothing_that_Studio_has_added(string release)
     {
         foreach (var old in Release.ReadFolder(Repository.PathOf("tests", "Released", "Workflows", release)))
