@@ -150,16 +150,17 @@ internal static class Arbiter
 
     private static bool IsKeptByUser(string owner, string asking, Situation situation)
     {
-        var isRecovery = situation.Find(asking) is { Footprint.IsRecovery: true };
-        return situation.Find(DisruptionLock.RunOf(owner)) is { } holder && KeepsLock(holder, isRecovery);
+        var own = situation.Find(asking)?.Footprint ?? Footprint.Routine;
+        var mayPass = own.IsRecovery || !own.Needs.HasFlag(Parts.Turn);
+        return situation.Find(DisruptionLock.RunOf(owner)) is { } holder && KeepsLock(holder, mayPass);
     }
 
     /// <summary>
     /// Routine runs start beside a user's run, so its lock must keep them waiting.
-    /// It may hold the lock on purpose while it waits.
+    /// It may hold the lock on purpose while it waits. A halted one lends it to the runs that also pass a halted operation.
     /// </summary>
-    private static bool KeepsLock(ActiveRun holder, bool isAskedByRecovery) =>
-        holder.IsUsers && (holder.Pace != RunPace.Halted || !isAskedByRecovery);
+    private static bool KeepsLock(ActiveRun holder, bool mayPassHalted) =>
+        holder.IsUsers && (holder.Pace != RunPace.Halted || !mayPassHalted);
 
     private static Verdict Locked(string owner) => new($"Run '{owner}' holds the disruption lock");
 

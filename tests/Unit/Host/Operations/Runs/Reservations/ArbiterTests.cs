@@ -179,12 +179,26 @@ public sealed class ArbiterTests
     [InlineData("worker-repair", RunPace.Waiting, false)]
     [InlineData("cluster-upgrade", RunPace.Halted, false)]
     [InlineData("cluster-upgrade", RunPace.Waiting, false)]
-    public void A_users_run_lends_its_lock_only_while_halted_and_only_to_a_recovery(string asking, RunPace pace, bool lends)
+    public void A_users_run_lends_its_lock_only_while_halted_and_never_to_routine_work(string asking, RunPace pace, bool lends)
     {
         var situation = Of(Run("1", "a user's workflow", pace, []), Run("2", asking, RunPace.Working, []));
         Arbiter.Decide(new Request.BorrowLock("2", "1"), situation).IsYes.ShouldBe(lends);
         Arbiter.Decide(new Request.WorkWithoutLock("2", "1"), situation).IsYes.ShouldBe(lends);
     }
+
+    [Theory]
+    [MemberData(nameof(Operations))]
+    public void A_halted_workflow_of_a_user_keeps_its_lock_from_no_operation_that_starts_beside_a_halted_upgrade(string operation)
+    {
+        var start = new Request.Start(operation, ClusterWorkflows.FootprintOf(operation));
+        var besideUpgrade = Arbiter.Decide(start, Of(Run("1", "cluster-upgrade", RunPace.Halted, [])));
+        var situation = Of(Run("1", "a user's workflow", RunPace.Halted, []), Run("2", operation, RunPace.Working, []));
+
+        Arbiter.Decide(new Request.BorrowLock("2", "1"), situation).IsYes.ShouldBe(besideUpgrade.IsYes || operation == "worker-remove");
+    }
+
+    public static TheoryData<string> Operations =>
+        [.. Operation.All.Where(one => one.Footprint.Reach is Reach.Disruptive or Reach.Alone).Select(one => one.Id)];
 
     [Theory]
     [InlineData("cluster-upgrade", RunPace.Halted, false, true)]
