@@ -105,6 +105,10 @@ internal sealed record EtcdReading(IReadOnlyList<EtcdMember> Members, EtcdHealth
         var masters = plan.Masters.Count;
         var health = EtcdVerdict.Judge(seen, masters);
 
+        // A master that has yet to join does not raise the majority.
+        if (!health.HasQuorum && EtcdVerdict.Judge(seen, expectedMembers: 0) is { HasQuorum: true } ofMembers)
+            health = ofMembers with { AllHealthy = false };
+
         // Without a quorum, etcd lists no members, so even a living one has no status.
         var isUnlisted = masters > 1 && seen.Members.All(member => member.Status is null);
         var summary = isUnlisted

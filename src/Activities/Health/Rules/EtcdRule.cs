@@ -128,6 +128,14 @@ internal sealed class EtcdRule : IHealthRule
             return Restore(member, snapshot.Cluster, id, master) with { ExplainedBy = alarm };
         }
 
+        var isMember = !etcd.Health.HasQuorum || etcd.Members.Any(listed => listed.Name == master);
+        if (!isMember && OfMachine(snapshot, master) is null)
+        {
+            return member
+                .Fails("A master has not joined etcd", $"'{master}' is no member of {id}-etcd.")
+                .AdviseCommand($"bootstrap {snapshot.Cluster}", "joins it", Remedy.FilesDiffer);
+        }
+
         member = member.Fails("An etcd member is down", $"{subject} does not answer.");
         if (OfMachine(snapshot, master) is { } machine)
             return member with { ExplainedBy = machine };
