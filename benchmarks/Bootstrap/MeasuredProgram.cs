@@ -140,7 +140,7 @@ internal sealed class MeasuredProgram : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await RunAsync("teardown", Cluster, "--data", Data, "--speed", "600", "--json");
+        await RunAsync("teardown", Cluster, "--yes", "--data", Data, "--speed", "600", "--json");
         await StopRehearsalAsync();
         Directory.Delete(folder, recursive: true);
     }

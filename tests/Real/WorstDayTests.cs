@@ -74,7 +74,7 @@ public sealed class WorstDayTests(RealCluster cluster) : RealTests(cluster)
         await Lab.RunAsync("backup", Name);
         await Cluster.KubectlAsync("delete", "namespace", "shop");
 
-        await Lab.RunAsync("undelete", Name, "--namespace", "shop");
+        await Lab.RunAsync("undelete", Name, "--namespace", "shop", "--yes");
 
         var word = await Cluster.KubectlAsync("get", "secret", "login", "--namespace=shop", "-o", "jsonpath={.data.word}");
         Convert.FromBase64String(word).ShouldBe("sesame"u8.ToArray());

@@ -30,9 +30,6 @@ internal static class Protection
         if (node.Role != NodeRole.Master || isWanted == await IsRecordedAsync(scope, instance))
             return;
 
-        // A spec that only forgets the field lifts the protection too, so a terminal has to ask.
-        if (!isWanted)
-            scope.Preview?.Losses.Enqueue(new(LossKind.Protection, scope.Cluster, "The cluster loses its protection from a teardown."));
         await SetAsync(scope, node.Name, instance, isWanted);
     }
 

@@ -4,10 +4,12 @@ using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 using Masterplan.Activities.Upgrades;
+using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Lifecycle;
 
-[Activity("Masterplan", "Clusters", "Records the new version, if every Ready node reports it.",
+[Activity("Masterplan", "Clusters",
+    "Records the new version, if every Ready node reports it. In a workflow of your own, a node without it fails the run.",
     DisplayName = "Record new version")]
 public sealed class FinishUpgrade : ClusterActivity, IPreviewed
 {
@@ -18,29 +20,56 @@ public sealed class FinishUpgrade : ClusterActivity, IPreviewed
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var version = VersionInput.Read(scope, TargetVersion);
-        await RecordAsync(scope, version, await KubeletVersions.LackingAsync(scope, $"{version}"));
+        var lacking = await KubeletVersions.LackingAsync(scope, $"{version}");
+        if (await HasGoalAsync(scope))
+        {
+            await RecordAsync(scope, version, lacking);
+            return Progress.Done;
+        }
+
+        // A worker that was added beside the run may not be Ready yet.
+        lacking = [.. lacking.Union(await ConfiguredWithoutAsync(scope, version))];
+        if (lacking.Count > 0)
+        {
+            scope.Context.MakeFaultFinal();
+            var advice = $"Start the workflow again, or run `masterplan upgrade {scope.Cluster} --to {version}`.";
+            throw new ConfigurationException($"The upgrade of cluster '{scope.Cluster}'", "", $"{Describe(version, lacking)} {advice}");
+        }
+
+        await RecordAsync(scope, version, lacking: []);
         return Progress.Done;
     }
 
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
         var version = VersionInput.Read(scope, TargetVersion);
-        var lacking = (await scope.NodesAsync())
-            .Where(row => row.ConfiguredAt is not null && row.Version != $"{version}")
-            .Select(row => row.Name)
-            .Intersect(scope.Plan.AllNodes.Select(node => node.Name));
 
         // The plan knows nothing of a node that it has not reached.
         var isKnown = scope.Preview!.Unreached.IsEmpty && scope.Preview.Obstacles.IsEmpty;
-        await RecordAsync(scope, version, isKnown ? [.. lacking] : []);
+        await RecordAsync(scope, version, isKnown ? await ConfiguredWithoutAsync(scope, version) : []);
     }
+
+    /// <summary>An operation checks the nodes at its end, and fails there. A user's workflow has only this step.</summary>
+    private static async Task<bool> HasGoalAsync(ClusterScope scope) =>
+        scope.FindService<IUsersRuns>() is { } runs
+        && !await runs.IsOfUserAsync(scope.Context.WorkflowExecutionContext.Id, scope.CancellationToken);
+
+    private static async Task<List<string>> ConfiguredWithoutAsync(ClusterScope scope, KubernetesVersion version)
+    {
+        var lacking = (await scope.NodesAsync())
+            .Where(row => row.ConfiguredAt is not null && row.Version != $"{version}")
+            .Select(row => row.Name);
+        return [.. lacking.Intersect(scope.Plan.AllNodes.Select(node => node.Name))];
+    }
+
+    private static string Describe(KubernetesVersion version, List<string> lacking) =>
+        $"{version} is not recorded, because these nodes lack it: {string.Join(", ", lacking)}.";
 
     private static async Task RecordAsync(ClusterScope scope, KubernetesVersion version, List<string> lacking)
     {
         if (lacking.Count > 0)
         {
-            // An upgrade then misses its goal, and fails.
-            scope.Warn($"{version} is not recorded, because these nodes lack it: {string.Join(", ", lacking)}.");
+            scope.Warn(Describe(version, lacking));
             return;
         }
 

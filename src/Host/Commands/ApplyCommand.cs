@@ -32,10 +32,6 @@ internal sealed class ApplyCommand(HostClient host, ParseResult parsed, Cancella
 
     private bool IsJson => parsed.GetValue(CommonOptions.Json);
 
-    private bool HasConsent => parsed.GetValue(CommonOptions.Yes) || parsed.GetValue(Plan) is not null;
-
-    private bool Asks => !HasConsent && !IsJson && Question.HasTerminal;
-
     public static Command Create()
     {
         var command = CommonOptions.Create(
@@ -79,9 +75,6 @@ internal sealed class ApplyCommand(HostClient host, ParseResult parsed, Cancella
             parsed.GetValue(option) is { } file ? SpecCommand.ReadText(file, option.Name) : null;
     }
 
-    private static CommandException TooOld() =>
-        new("The server is older than this command, and cannot run it. Update the server.", ExitCodes.Server);
-
     private Task<ApplyPlan> PlanAsync(ApplyPlanRequest request) =>
         host.PostAsync<ApplyPlan>(parsed.ClusterPath("/apply-plan"), request, token);
 
@@ -97,7 +90,7 @@ internal sealed class ApplyCommand(HostClient host, ParseResult parsed, Cancella
             return ExitCodes.Incomplete;
 
         if (target is not null)
-            await SaveAsync(target, plan.Saved ?? throw TooOld());
+            await SaveAsync(target, plan.Saved!);
         return ExitCodes.Success;
     }
 
@@ -131,7 +124,7 @@ internal sealed class ApplyCommand(HostClient host, ParseResult parsed, Cancella
         ApplyPlan plan;
         try
         {
-            plan = await PlanAsync(request with { Save = Asks, StartsNext = true });
+            plan = await PlanAsync(request with { StartsNext = true });
         }
         catch (CommandException refusal) when (
             isApply && awaited != ExitCodes.Success && refusal.ExitCode == ExitCodes.RunUnderWay)
@@ -148,16 +141,38 @@ internal sealed class ApplyCommand(HostClient host, ParseResult parsed, Cancella
 
     private async Task<int> ExecuteAsync(ApplyPlanRequest request, ApplyPlan plan)
     {
+        Show(plan);
+        var isFirst = true;
+        var start = new ConfirmedStart(parsed, token) { ReadQuestion = QuestionAsync };
+        if (await start.SendAsync(query => StartAsync(request, query)) is not { } run)
+            return ExitCodes.Cancelled;
+
+        var line = plan.IsUnchanged ? $"Cluster '{Cluster}' already matches the spec. Nothing was changed." : null;
+        return await new RunSession(host, parsed) { OnlyLine = line }.FollowAsync(run, resumed: false, token);
+
+        async Task<Question?> QuestionAsync()
+        {
+            var matters = !isFirst || (request.Plan is null && Matters(plan.Plan));
+            if (!isFirst)
+            {
+                plan = await PlanAsync(request with { StartsNext = true });
+                Show(plan);
+            }
+
+            isFirst = false;
+            return matters ? new(plan.Plan.Losses) { Plan = plan.Plan.AcceptedLosses } : null;
+        }
+    }
+
+    private static bool Matters(BootstrapPreview plan) =>
+        plan.Losses.Count > 0 || (plan.Cloud == CloudName.Exoscale && PlanText.Differs(plan));
+
+    private void Show(ApplyPlan plan)
+    {
         if (IsJson || !plan.IsUnchanged)
             parsed.Print([plan], () => Write(parsed, plan));
         if (plan.Plan.Obstacles is [var obstacle, ..])
             throw new CommandException($"Nothing was started. {obstacle}", ExitCodes.Incomplete);
-        if (!await IsAcceptedAsync(plan.Plan))
-            return ExitCodes.Cancelled;
-
-        var run = await StartAsync(request with { Plan = request.Plan ?? plan.Saved });
-        var line = plan.IsUnchanged ? $"Cluster '{Cluster}' already matches the spec. Nothing was changed." : null;
-        return await new RunSession(host, parsed) { OnlyLine = line }.FollowAsync(run, resumed: false, token);
     }
 
     private async Task<RunLine?> FindActiveAsync()
@@ -180,40 +195,18 @@ internal sealed class ApplyCommand(HostClient host, ParseResult parsed, Cancella
         return exitCode;
     }
 
-    private async Task<string> StartAsync(ApplyPlanRequest request)
+    private async Task<string> StartAsync(ApplyPlanRequest request, QueryString query)
     {
         var input = RunInput.Of(
             Cluster,
             (ApplyOperation.Spec, request.Spec),
             (ApplyOperation.Plan, request.Plan),
-            (ApplyOperation.AcceptLosses, parsed.GetValue(CommonOptions.Yes)));
+            (Answer.AcceptLosses, parsed.GetValue(CommonOptions.Yes)));
         input.Values[RunInput.WebhookName] = parsed.GetValue(CommonOptions.Webhook);
 
         // The start waits for the cancel of the run that it replaces.
         host.Begin();
-        try
-        {
-            var path = $"workflows/{Apply.Id}?rejoin=true";
-            var answer = await host.PostAsync<JsonObject>(path, input.ToRequest(), token);
-            return $"{answer["run"]}";
-        }
-        catch (CommandException refusal) when (refusal.IsUnknownRoute)
-        {
-            throw TooOld();
-        }
-    }
-
-    private async Task<bool> IsAcceptedAsync(BootstrapPreview plan)
-    {
-        if (Asks)
-        {
-            var matters = plan.Losses.Count > 0 || (plan.Cloud == CloudName.Exoscale && PlanText.Differs(plan));
-            return !matters || await new Question(plan.Losses).AskAsync(token);
-        }
-
-        if (HasConsent || plan.Losses.Count == 0)
-            return true;
-        var losses = string.Concat(plan.Losses.Select(loss => $"\n- {Printable.Line(loss)}"));
-        throw new CommandException($"Nothing was started. Add --yes to accept these losses:{losses}", ExitCodes.BadInput);
+        var answer = await host.PostAsync<JsonObject>($"workflows/{Apply.Id}{query.Add("rejoin", "true")}", input.ToRequest(), token);
+        return $"{answer["run"]}";
     }
 }

@@ -32,7 +32,7 @@ internal static class CommonOptions
     public static Option<string?> Account { get; } = Of<string?>("--account", "NAME",
         "Work on Exoscale with this account of the exo command line (exoscale.toml).", isRecursive: true);
 
-    public static Option<bool> Yes { get; } = Of<bool>("--yes", null, "Start without asking.");
+    public static Option<bool> Yes { get; } = Of<bool>("--yes", null, "Accept all losses, and start without asking.");
 
     public static Option<bool> Verbose { get; } =
         Of<bool>("--verbose", null, "Show every line of the plan, and steps that had nothing to do.");

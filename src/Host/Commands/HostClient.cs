@@ -252,7 +252,10 @@ internal sealed class HostClient : IAsyncDisposable
                 $"The server does not know the API key of {KeySetting}. `masterplan keys` lists those that it knows.", ExitCodes.Server),
             HttpStatusCode.Forbidden => new CommandException($"The role of the API key is too low for this ({path}).", ExitCodes.Server),
             _ when problem?[Problems.ExitCode] is { } code =>
-                new CommandException(detail, code.GetValue<int>(), isTransient: response.StatusCode == HttpStatusCode.ServiceUnavailable),
+                new CommandException(detail, code.GetValue<int>(), isTransient: response.StatusCode == HttpStatusCode.ServiceUnavailable)
+                {
+                    Errors = problem["errors"]?.Deserialize<Dictionary<string, string[]>>() ?? [],
+                },
             HttpStatusCode.Conflict when problem?["detail"] is not null => new CommandException(detail, ExitCodes.Server),
             HttpStatusCode.BadRequest => new CommandException(detail, ExitCodes.BadInput),
             HttpStatusCode.NotFound => new CommandException(detail, ExitCodes.BadInput) { IsUnknownRoute = true },
@@ -269,4 +272,7 @@ internal sealed class CommandException(string message, int exitCode, bool isTran
 
     /// <summary>The host may be of an earlier release.</summary>
     public bool IsUnknownRoute { get; init; }
+
+    /// <summary>The faults of a refused request, by their paths.</summary>
+    public Dictionary<string, string[]> Errors { get; init; } = [];
 }

@@ -22,7 +22,7 @@ internal static class RunCommand
     public static Command Create() =>
         CommonOptions.Create(
                 "run", "Start a workflow of your own for a cluster.",
-                Workflow, CommonOptions.Cluster, Input, Results, Case, DryRun.Option, CommonOptions.Verbose)
+                Workflow, CommonOptions.Cluster, Input, Results, Case, CommonOptions.Yes, DryRun.Option, CommonOptions.Verbose)
             .WithRehearsal().Running(RunAsync);
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
@@ -31,18 +31,35 @@ internal static class RunCommand
         {
             Results = parsed.GetValue(Results) is { } path ? ReadResults(path) : null,
             Case = parsed.GetValue(Case),
+            AcceptLosses = parsed.GetValue(CommonOptions.Yes),
         };
         if (parsed.GetValue(DryRun.Option))
             return await PlanAsync(parsed, request, cancellationToken);
 
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Works, CloudNeed.Always, cancellationToken);
-        var started = await host.PostAsync<OwnRun>(parsed.ClusterPath("/runs"), request, cancellationToken);
+        host.Patience += RunPreviews.Patience;
+        var start = new ConfirmedStart(parsed, cancellationToken)
+        {
+            ReadQuestion = () => QuestionAsync(host, parsed, request, cancellationToken),
+            AsksOnlyAfterRefusal = true,
+        };
+        var started = await start.SendAsync(query =>
+            host.PostAsync<OwnRun>(parsed.ClusterPath($"/runs{query}"), request, cancellationToken));
+        if (started is null)
+            return ExitCodes.Cancelled;
+
         foreach (var other in started.OtherClusters)
             await Console.Error.WriteLineAsync($"masterplan: The workflow also acts on cluster '{other}'.", CancellationToken.None);
         if (started.Queued is { } wait)
             await Console.Error.WriteLineAsync($"masterplan: {wait}", CancellationToken.None);
 
         return await new RunSession(host, parsed).FollowAsync(started.Run, started.Rejoined, cancellationToken);
+    }
+
+    private static async Task<Question?> QuestionAsync(HostClient host, ParseResult parsed, OwnRunRequest request, CancellationToken token)
+    {
+        var plan = await host.PostAsync<OwnRunPreview>(parsed.ClusterPath("/dry-run"), request, token);
+        return new([.. plan.Losses, .. plan.OtherClusters.SelectMany(other => other.Losses)]) { Plan = plan.AcceptedLosses };
     }
 
     private static async Task<int> PlanAsync(ParseResult parsed, OwnRunRequest request, CancellationToken token)

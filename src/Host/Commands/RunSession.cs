@@ -2,8 +2,8 @@ using System.Net.ServerSentEvents;
 using System.Threading.Channels;
 using Masterplan.Activities.Steps;
 using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Plans;
 using Masterplan.Operations.Runs;
-using Masterplan.Operations.Runs.Reservations;
 using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Server.Api;
@@ -28,16 +28,19 @@ internal sealed class RunSession(HostClient host, ParseResult parsed)
     public static async Task<int> RunAsync(ParseResult parsed, Operation operation, RunInput input, CancellationToken cancellationToken)
     {
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Works, CloudNeed.Always, cancellationToken);
-        host.Patience = operation.LongestCheck ?? host.Patience;
+        host.Patience = operation.LongestCheck ?? host.Patience + RunPreviews.Patience;
         var session = new RunSession(host, parsed);
-        var confirmation = new Confirmation(host, parsed, operation, input);
-        if (!await confirmation.IsGivenAsync(cancellationToken))
+        var confirmation = new Confirmation(host, parsed, operation, input, cancellationToken);
+        await confirmation.AnnounceAsync();
+        if (parsed.GetValue(CommonOptions.Yes))
+            input.Values[Answer.AcceptLosses.Name] = true;
+
+        var start = new ConfirmedStart(parsed, cancellationToken) { ReadQuestion = confirmation.QuestionAsync };
+        var answer = await start.SendAsync(query =>
+            host.PostAsync<JsonObject>($"workflows/{operation.Id}{query.Add("rejoin", "true")}", input.ToRequest(), cancellationToken));
+        if (answer is null)
             return ExitCodes.Cancelled;
 
-        // An older server refuses an unknown input, but ignores an unknown parameter.
-        var consent = confirmation.Accepted.CoversAll ? "" : $"&{LossApprovals.ConsentKey}={confirmation.Accepted}";
-        var path = $"workflows/{operation.Id}?rejoin=true{consent}";
-        var answer = await host.PostAsync<JsonObject>(path, input.ToRequest(), cancellationToken);
         var (run, isRejoined) = (answer["run"]!.ToString(), answer["rejoined"]!.GetValue<bool>());
         if (isRejoined && input.Webhook.Length > 0)
             await Console.Error.WriteLineAsync(

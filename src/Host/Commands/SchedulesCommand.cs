@@ -1,4 +1,5 @@
 using Masterplan.Activities.Steps;
+using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Plans;
 using Masterplan.Operations.Runs;
 using Masterplan.Operations.Schedules;
@@ -45,33 +46,27 @@ internal static class SchedulesCommand
             return await PrintPlanAsync(parsed, cancellationToken);
 
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Works, CloudNeed.Always, cancellationToken);
-        var query = Question.MayAsk(parsed) ? await ConfirmAsync(host, parsed, cancellationToken) : QueryString.Empty;
-        if (query is null)
+        host.Patience += RunPreviews.Patience;
+        var start = new ConfirmedStart(parsed, cancellationToken) { ReadQuestion = () => QuestionAsync(host, parsed, cancellationToken) };
+        var yes = parsed.GetValue(CommonOptions.Yes) ? QueryString.Create(Answer.AcceptLosses.Path, "true") : QueryString.Empty;
+        var started = await start.SendAsync(query =>
+            host.PostAsync<StartedRun>($"{PathOf(parsed, "run")}{query.Add(yes)}", new { }, cancellationToken));
+        if (started is null)
             return ExitCodes.Cancelled;
 
-        var started = await host.PostAsync<StartedRun>($"{PathOf(parsed, "run")}{query}", new { }, cancellationToken);
         return await new RunSession(host, parsed).FollowAsync(started.Run, resumed: false, cancellationToken);
     }
 
-    /// <summary>The query that passes the person's consent. Null after a no.</summary>
-    private static async Task<QueryString?> ConfirmAsync(HostClient host, ParseResult parsed, CancellationToken cancellationToken)
+    private static async Task<Question?> QuestionAsync(HostClient host, ParseResult parsed, CancellationToken cancellationToken)
     {
-        try
-        {
-            var plan = await PlanAsync(host, parsed, cancellationToken);
-            var question = new Question([.. LinesOf(plan, parsed)]) { Name = plan.NameToType };
-            return await question.AskAsync(cancellationToken) ? QueryString.Create("acceptedLosses", plan.AcceptedLosses) : null;
-        }
-        catch (CommandException exception) when (exception.IsUnknownRoute)
-        {
-            var question = new Question(["The server is too old to show the plan."]);
-            return await question.AskAsync(cancellationToken) ? QueryString.Empty : null;
-        }
+        var plan = await PlanAsync(host, parsed, cancellationToken);
+        return new([.. LinesOf(plan, parsed)]) { Name = plan.NameToType, Plan = plan.AcceptedLosses };
     }
 
     private static async Task<int> PrintPlanAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.Always, cancellationToken);
+        host.Patience += RunPreviews.Patience;
         var plan = await PlanAsync(host, parsed, cancellationToken);
         parsed.Print([plan], () =>
         {
@@ -81,11 +76,8 @@ internal static class SchedulesCommand
         return plan.Plans.Any(one => one.Obstacles.Count > 0) ? ExitCodes.Incomplete : ExitCodes.Success;
     }
 
-    private static Task<SchedulePlan> PlanAsync(HostClient host, ParseResult parsed, CancellationToken cancellationToken)
-    {
-        host.Patience += RunPreviews.Patience;
-        return host.PostAsync<SchedulePlan>(PathOf(parsed, "dry-run"), new { }, cancellationToken);
-    }
+    private static Task<SchedulePlan> PlanAsync(HostClient host, ParseResult parsed, CancellationToken cancellationToken) =>
+        host.PostAsync<SchedulePlan>(PathOf(parsed, "dry-run"), new { }, cancellationToken);
 
     private static IEnumerable<string> LinesOf(SchedulePlan plan, ParseResult parsed)
     {

@@ -95,6 +95,7 @@ internal abstract class Operation
     {
         var added = scope.Input.Values.Keys
             .Except(Inputs.Select(input => input.Name).Append(RunInput.WebhookName))
+            .Where(name => !RunInput.IsConsent(name))
             .Select(name => new OperationInput(name, InputKind.Text, ""));
         return Inputs.Concat(added).All(input => input.Joins(scope.Input.Text(input), active.Text(input)));
     }
@@ -104,7 +105,20 @@ internal abstract class Operation
         Task.FromResult<IReadOnlyList<string>>([]);
 
     /// <summary>The last step before a run is stored. It may refuse, or add to the input.</summary>
-    public virtual Task AdmitAsync(OperationScope scope) => Task.CompletedTask;
+    public virtual async Task AdmitAsync(OperationScope scope)
+    {
+        if (scope.Answer is not { } answer)
+            return;
+
+        if (answer.HasPlan || answer.AcceptsAll || await MayLoseAsync(scope))
+        {
+            var plans = scope.Get<IOperationPlans>();
+            scope.Input.Consent = await answer.ConsentAsync(() => plans.OutlineAsync(this, scope.Input, scope.CancellationToken));
+        }
+    }
+
+    /// <summary>False for ordinary work, which starts without a plan. Its steps still ask before an unexpected loss.</summary>
+    protected virtual Task<bool> MayLoseAsync(OperationScope scope) => Task.FromResult(Consent != Consent.None);
 
     /// <summary>The nodes that a run with this input changes, whichever other run is at them.</summary>
     public virtual Task<IReadOnlyList<string>> NodesAsync(OperationScope scope) => Task.FromResult<IReadOnlyList<string>>([]);

@@ -57,6 +57,8 @@ internal sealed class FormValues(IFormCollection form, bool isConfirmed)
 {
     public bool IsConfirmed { get; } = isConfirmed;
 
+    public Answer Answer => new(AcceptsAll: false, this[Answer.PlanParameter]);
+
     public IEnumerable<string> Names => form.Keys;
 
     public string this[string name] => form[name].ToString().ReplaceLineEndings("\n");

@@ -24,6 +24,9 @@ internal sealed class OperationScope(IServiceProvider services, RunInput input, 
     /// <summary>The caller's role, for admissions and plans.</summary>
     public bool IsAdmin { get; init; }
 
+    /// <summary>For an admission. Null if no person asks, so that the run asks for approvals instead.</summary>
+    public Answer? Answer { get; init; }
+
     public string Cluster => Input.Cluster;
 
     public ClusterRegistry Registry => Get<ClusterRegistry>();

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Scopes;
 using Masterplan.Runtime.Authoring.State;
 
 namespace Masterplan.Operations.Catalog;
@@ -7,6 +8,9 @@ internal sealed class RunInput(IDictionary<string, object?> values)
     public const string ClusterName = "Cluster";
     public const string WebhookName = "Webhook";
 
+    /// <summary>The host adds this input, with the losses of the plan that the start has accepted.</summary>
+    public const string AcceptedLossesName = "AcceptedLosses";
+
     public IDictionary<string, object?> Values { get; } = values;
 
     /// <summary>For checks and plans: other runs remove nodes and upgrade before this one starts.</summary>
@@ -15,6 +19,34 @@ internal sealed class RunInput(IDictionary<string, object?> values)
     public string Cluster => Text(ClusterName);
 
     public string Webhook => Text(WebhookName);
+
+    /// <summary>A list comes before the flag, because a saved plan limits an apply even with --yes.</summary>
+    public LossConsent Consent
+    {
+        get
+        {
+            if (Values.ContainsKey(AcceptedLossesName))
+                return LossConsent.Parse(Text(AcceptedLossesName));
+
+            return Flag(Answer.AcceptLosses) ? LossConsent.All : LossConsent.None;
+        }
+
+        set
+        {
+            if (value.CoversAll)
+            {
+                Values.Remove(AcceptedLossesName);
+                Values[Answer.AcceptLosses.Name] = true;
+            }
+            else
+            {
+                Values[AcceptedLossesName] = $"{value}";
+            }
+        }
+    }
+
+    /// <summary>Two requests that differ only in these inputs ask for the same.</summary>
+    public static bool IsConsent(string name) => name == AcceptedLossesName || name == Answer.AcceptLosses.Name;
 
     public static RunInput Of(WorkflowInstance run) => new(new Dictionary<string, object?>(run.Input));
 

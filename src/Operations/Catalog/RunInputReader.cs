@@ -12,6 +12,18 @@ internal static class RunInputReader
     public static IEnumerable<JsonObject> Offered(JsonArray? declared) =>
         (declared ?? []).OfType<JsonObject>().Where(input => (string?)input["name"] != PartOf);
 
+    /// <summary>The inputs of a request for an operation.</summary>
+    public static IEnumerable<JsonObject> OfOperation(JsonArray? declared)
+    {
+        var consent = new JsonObject
+        {
+            ["name"] = Answer.AcceptLosses.Name,
+            ["type"] = "Boolean",
+            ["description"] = Answer.AcceptLosses.Description,
+        };
+        return Offered(declared).UnionBy([consent], input => (string?)input["name"], StringComparer.OrdinalIgnoreCase);
+    }
+
     public static IEnumerable<string> Required(Operation operation) =>
         operation.Inputs.Where(input => input.IsRequired).Select(input => input.Name).Prepend(RunInput.ClusterName);
 
@@ -32,7 +44,7 @@ internal static class RunInputReader
 
     public static RunInput Read(Operation operation, JsonArray? declared, object? content)
     {
-        var types = Offered(declared)
+        var types = OfOperation(declared)
             .ToDictionary(input => (string)input["name"]!, input => (string?)input["type"] ?? "Object", StringComparer.OrdinalIgnoreCase);
         var names = types.Keys.ToDictionary(name => name, StringComparer.OrdinalIgnoreCase);
         var faults = new List<ConfigurationFault>();

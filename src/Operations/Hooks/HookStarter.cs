@@ -30,7 +30,7 @@ internal sealed class HookStarter(IServiceProvider services, IWorkflowInstances 
         var request = await new HookRequests(services, token).PrepareAsync(owed, hook, phase);
         await UsersWorkflows.CheckNamesAsync(services, request, owed.Cluster, token, mayBeUnknown: phase == HookPhase.After);
         request.Input[MarkKey] = new Dictionary<string, object?> { ["run"] = owed.Run };
-        request.Input[UsersRuns.UnconfirmedKey] = true;
+        request.Input[UsersRuns.UnattendedKey] = true;
         request = request with { IdempotencyKey = key, Starter = await Get<UsersRuns>().StarterOfAsync(owed.Run, token) };
         try
         {

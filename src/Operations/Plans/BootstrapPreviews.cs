@@ -65,6 +65,7 @@ internal sealed class BootstrapPreviews(
             Cloud = CloudName.Of(services.GetRequiredService<CloudEndpoint>().IsRehearsal),
             CostPerMonth = ClusterCost.PerMonth(plan),
             NewerDefaults = after.NewerDefaults(),
+            StoredSpec = current,
             Changes = changes,
             ChangedFields = current is null ? [] : SpecChanges.Fields(current, plan.Spec),
             Warnings =

@@ -2,6 +2,7 @@ using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle.Planning;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
+using Masterplan.Operations.Catalog;
 
 namespace Masterplan.Operations.Plans;
 
@@ -28,6 +29,15 @@ internal record RunPreview(string Cluster)
 
     /// <summary>The ID of each loss, in the same order. An answer covers these, whatever their sentences say later.</summary>
     public IReadOnlyList<string> LossIds { get; init; } = [];
+
+    /// <summary>Pass it to the start, which then accepts these losses, and is refused if the plan has changed.</summary>
+    public string AcceptedLosses { get => field ?? Digest(); init; }
+
+    /// <summary>The cluster's spec before the run. Null for a new cluster, and in a plan that a client has received.</summary>
+    internal ClusterSpec? StoredSpec { get; init; }
+
+    /// <summary>The workflow has a 'Wait for approval', which shows the losses that follow it.</summary>
+    internal bool WaitsForApproval { get; init; }
 
     /// <summary>Empty in a plan that a client has received.</summary>
     internal IReadOnlyList<Loss> LossItems
@@ -75,14 +85,18 @@ internal record RunPreview(string Cluster)
         Warnings = [.. Warnings.Union(found.Warnings)],
     };
 
-    /// <summary>The consent of a person who has seen these plans. A server of 0.6.0 or earlier sends no IDs.</summary>
-    public static LossConsent ConsentTo(params IReadOnlyList<RunPreview> plans)
-    {
-        if (plans.All(plan => plan.LossIds.Count == plan.Losses.Count))
-            return LossConsent.Of(plans.SelectMany(plan => plan.LossIds));
+    /// <summary>An operation that can destroy something needs consent for every loss.</summary>
+    public PlanOutline Outline() => new(AcceptedLosses, LossItems, LossItems.Any(loss => loss.Kind != LossKind.Remark));
 
-        return LossConsent.Of(plans.SelectMany(plan => plan.Losses)) with { IsOfSentences = true };
+    /// <summary>For a user's workflow or a schedule, which may be ordinary work.</summary>
+    public static PlanOutline OutlineOfAll(IReadOnlyList<RunPreview> plans, string digest)
+    {
+        var losses = plans.SelectMany(plan => plan.LossItems).ToList();
+        var asksItself = plans.Any(plan => plan.WaitsForApproval);
+        return new(digest, losses, NeedsConsent: !asksItself && !losses.TrueForAll(loss => loss.IsOrdinary));
     }
+
+    protected virtual string Digest() => PlanWork.DigestOf(this);
 
     /// <summary>An operation's own sentence replaces that of its steps for the same loss.</summary>
     private static List<Loss> Merge(IReadOnlyList<Loss> own, IReadOnlyList<Loss> found)
@@ -109,4 +123,8 @@ internal sealed record OwnRunPreview : RunPreview
 
     /// <summary>What the same run would do to further clusters.</summary>
     public IReadOnlyList<RunPreview> OtherClusters { get; init; } = [];
+
+    public PlanOutline OutlineOfAll() => OutlineOfAll([this, .. OtherClusters], AcceptedLosses);
+
+    protected override string Digest() => PlanWork.DigestOf([base.Digest(), .. OtherClusters.Select(other => other.AcceptedLosses)]);
 }

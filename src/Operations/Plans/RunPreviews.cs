@@ -1,3 +1,4 @@
+using Masterplan.Activities.Approvals;
 using Masterplan.Activities.Composition;
 using Masterplan.Activities.Lifecycle.Planning;
 using Masterplan.Activities.Plans;
@@ -53,6 +54,7 @@ internal sealed class RunPreviews(
             Cloud = CloudName.Of(services.GetRequiredService<CloudEndpoint>().IsRehearsal),
             Changes = await operation.VersionChangeAsync(scope) is { } version ? [version, .. ofSpec] : ofSpec,
             ChangedFields = fields,
+            StoredSpec = preview.Stored,
             LossItems = losses,
             Warnings = [.. cancels.Except(losses.Select(loss => loss.Text))],
             Obstacles = await ConflictsAsync(operation, scope),
@@ -60,8 +62,8 @@ internal sealed class RunPreviews(
         return request.With(found);
     }
 
-    async Task<IReadOnlyList<Loss>> IOperationPlans.LossesAsync(Operation operation, RunInput input, CancellationToken cancellationToken) =>
-        (await ReadAsync(operation, input, cancellationToken)).LossItems;
+    async Task<PlanOutline> IOperationPlans.OutlineAsync(Operation operation, RunInput input, CancellationToken cancellationToken) =>
+        (await ReadAsync(operation, input, cancellationToken)).Outline();
 
     /// <summary>The plan of a user's own workflow. A start's checks admit an unknown cluster only if the workflow builds it.</summary>
     public Task<OwnRunPreview> ReadAsync(string workflow, RunInput input, CancellationToken cancellationToken) =>
@@ -92,10 +94,10 @@ internal sealed class RunPreviews(
         foreach (var other in preview.Part<OtherClusters>().Previews)
         {
             var ofOther = request.With(await new PreviewResult(other).ReadAsync(cancellationToken));
-            others.Add(WithChangedFields(ofOther, other) with { Cluster = other.Plan.Name });
+            others.Add(WithRecords(ofOther, other) with { Cluster = other.Plan.Name });
         }
 
-        return new OwnRunPreview(WithChangedFields(request.With(found), preview)) { OtherClusters = others };
+        return new OwnRunPreview(WithRecords(request.With(found), preview)) { OtherClusters = others };
     }
 
     public async Task<IReadOnlyList<string>> ConflictsAsync(Operation operation, OperationScope scope)
@@ -120,10 +122,16 @@ internal sealed class RunPreviews(
         return await scope.PlanAsync();
     }
 
-    private static RunPreview WithChangedFields(RunPreview plan, Preview preview)
+    private static RunPreview WithRecords(RunPreview plan, Preview preview)
     {
         var fields = preview.Stored is { } stored ? SpecChanges.Fields(stored, preview.Plan.Spec) : [];
-        return plan with { Changes = [.. fields.Select(change => $"{change}")], ChangedFields = fields };
+        return plan with
+        {
+            Changes = [.. fields.Select(change => $"{change}")],
+            ChangedFields = fields,
+            StoredSpec = preview.Stored,
+            WaitsForApproval = preview.Visited.ContainsKey(typeof(WaitForApproval)),
+        };
     }
 
     private PlanWalk WalkOf(StartRequest start) => (preview, token) => walk.WalkAsync(start, preview, token);

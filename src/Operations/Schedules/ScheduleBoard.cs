@@ -1,6 +1,7 @@
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 using Masterplan.Operations.Access;
+using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Runs;
 using Masterplan.Operations.Runs.Reservations;
 using Masterplan.Operations.Setup;
@@ -59,23 +60,27 @@ internal sealed class ScheduleBoard(
     }
 
     /// <summary>Starts the workflow as its schedule does, even if that is paused. Returns the run's id.</summary>
-    public async Task<string> RunNowAsync(Requester requester, string name, LossConsent? accepted, CancellationToken cancellationToken)
+    public async Task<string> RunNowAsync(
+        Requester requester, string name, Answer answer, Func<Task<PlanOutline>> readPlan, CancellationToken cancellationToken)
     {
         if (await FindTriggerAsync(name, cancellationToken) is { } trigger)
         {
             AuditTrail.Describe($"Run the trigger '{name}' now");
-            var fired = await starting.OnceAsync(
-                requester, async () => new([await triggers.RunNowAsync(trigger, accepted, CancellationToken.None)]));
+            var fired = await starting.OnceAsync(requester, async () =>
+            {
+                var consent = await answer.ConsentAsync(readPlan);
+                return new([await triggers.RunNowAsync(trigger, consent, CancellationToken.None)]);
+            });
             return fired.Run;
         }
 
         var (id, schedule) = await FindAsync(name, cancellationToken);
         AuditTrail.Describe($"Run the schedule {Title(id, schedule)} now");
-        var start = StartOf(schedule);
-        if (accepted is not null)
-            start.Input[LossApprovals.ConsentKey] = $"{accepted}";
 
-        var started = await starting.StartAsync(requester, new RunRequest(start), cancellationToken);
+        // The shipped schedules do only what the specs allow, so they need no plan unless one was shown.
+        var needsPlan = answer.HasPlan || !RunLine.MayIdle.Contains(schedule.DefinitionId);
+        var request = new RunRequest(StartOf(schedule)) { Answer = answer, ReadPlan = needsPlan ? readPlan : null };
+        var started = await starting.StartAsync(requester, request, cancellationToken);
         return started.Run;
     }
 

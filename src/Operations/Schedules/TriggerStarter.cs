@@ -84,19 +84,18 @@ internal sealed class TriggerStarter(IServiceProvider services, TimeProvider clo
             var inputs = InputsOf(operation, trigger.Spec, occurrence);
             var request = new OperationRequest(operation.Id, cluster, inputs, key, caller)
             {
-                IsUnconfirmed = accepted is null,
-                AcceptedLosses = accepted?.ToString(),
+                IsUnattended = accepted is null,
                 Firing = occurrence is null ? null : FiringOf(occurrence),
             };
-            return await Get<IOperations>().StartAsync(request, cancellationToken);
+            return await Get<IOperations>().StartAsync(accepted?.GiveTo(request) ?? request, cancellationToken);
         }
 
         var start = await PrepareAsync(trigger.Spec, cluster, occurrence, cancellationToken);
         await UsersWorkflows.CheckNamesAsync(services, start, cluster, cancellationToken);
         if (accepted is null)
-            start.Input[UsersRuns.UnconfirmedKey] = true;
+            start.Input[UsersRuns.UnattendedKey] = true;
         else
-            start.Input[LossApprovals.ConsentKey] = $"{accepted}";
+            new RunInput(start.Input).Consent = accepted;
 
         var what = $"Start '{trigger.Spec.Workflow}'";
         if (occurrence?.Finding is { } finding)

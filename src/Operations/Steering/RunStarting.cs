@@ -64,7 +64,13 @@ internal sealed class RunStarting(
         if (request.Rejoins && await checks.FindSameAsync(request.Start, token) is { } same)
             return new([same], request.Cluster) { IsRejoined = true };
 
-        var start = await checks.AdmitAsync(request.Start, clusters, requester.IsAdmin, token);
+        var answer = requester is Requester.Sender ? AnswerOf(request) : null;
+        var start = await checks.AdmitAsync(request.Start, clusters, requester.IsAdmin, answer, token);
+
+        // A host without a cloud can neither plan nor destroy anything.
+        if (answer is not null && request.ReadPlan is not null && host.Cloud is not null)
+            new RunInput(start.Input).Consent = await answer.ConsentAsync(request.ReadPlan);
+
         if (request.Count > 1)
             return new(await StartManyAsync(start, request.Count, requester.Key, token), start.CorrelationId);
 
@@ -73,6 +79,13 @@ internal sealed class RunStarting(
         if (StartChecks.IsOperationOfCluster(start))
             await RunMarks.WriteAsync(host.Folder, await host.Cloud!.Endpoint, run, token);
         return new([run], request.Cluster);
+    }
+
+    /// <summary>Only the host writes a list of accepted losses, whatever a request has among its inputs.</summary>
+    private static Answer AnswerOf(RunRequest request)
+    {
+        request.Start.Input.Remove(RunInput.AcceptedLossesName);
+        return request.Answer ?? new(new RunInput(request.Start.Input).Flag(Answer.AcceptLosses), ShownPlan: null);
     }
 
     private async Task<IReadOnlyList<string>> StartManyAsync(StartRequest start, int count, RequestKey? key, CancellationToken token)
@@ -133,6 +146,12 @@ internal sealed record RunRequest(StartRequest Start)
     public bool Rejoins { get; init; }
 
     public int Count { get; init; } = 1;
+
+    /// <summary>Without it, the input acceptLosses is the sender's answer.</summary>
+    public Answer? Answer { get; init; }
+
+    /// <summary>For a user's workflow or a schedule. An operation makes its own plan, and other runs ask for approvals.</summary>
+    public Func<Task<PlanOutline>>? ReadPlan { get; init; }
 
     public string? Cluster => new RunInput(Start.Input).Cluster is { Length: > 0 } cluster ? cluster : null;
 }

@@ -32,7 +32,7 @@ internal sealed class StartChecks(
 
     /// <summary>Throws if the run may not start. An operation's request gets its name, and the workflows that exclude it.</summary>
     public async Task<StartRequest> AdmitAsync(
-        StartRequest start, IEnumerable<string> clusters, bool isAdmin, CancellationToken cancellationToken)
+        StartRequest start, IEnumerable<string> clusters, bool isAdmin, Answer? answer, CancellationToken cancellationToken)
     {
         if (start.IsSkipped)
             return start;
@@ -41,7 +41,7 @@ internal sealed class StartChecks(
         if (IsOperationOfCluster(start))
         {
             await CheckAsync(start.DefinitionId, input, isAdmin, cancellationToken);
-            return await OfClusterAsync(start, isAdmin, cancellationToken);
+            return await OfClusterAsync(start, isAdmin, answer, cancellationToken);
         }
 
         if (Operation.Find(start.DefinitionId) is not null)
@@ -70,7 +70,7 @@ internal sealed class StartChecks(
         if (IsOperationOfCluster(start))
         {
             // The HTTP request and the consent to losses differ between two commands that ask for the same.
-            var asked = start.Input.Where(pair => pair.Key is not (HttpRequestData.InputKey or LossApprovals.ConsentKey));
+            var asked = start.Input.Where(pair => pair.Key != HttpRequestData.InputKey && !RunInput.IsConsent(pair.Key));
             return await SameAsync(start.DefinitionId, new(asked.ToDictionary()), cancellationToken);
         }
 
@@ -86,7 +86,7 @@ internal sealed class StartChecks(
 
         static JsonNode? JsonOf(IEnumerable<KeyValuePair<string, object?>> input) =>
             JsonNode.Parse(RuntimeJson.Serialize(
-                input.ExceptBy([RunStarter.InputKey, LossApprovals.ConsentKey], pair => pair.Key).ToDictionary()));
+                input.Where(pair => pair.Key != RunStarter.InputKey && !RunInput.IsConsent(pair.Key)).ToDictionary()));
     }
 
     /// <summary>The checks of an operation, which never starts beside a conflicting run.</summary>
@@ -146,9 +146,9 @@ internal sealed class StartChecks(
     }
 
     private async Task<StartRequest> OfClusterAsync(
-        StartRequest request, bool isAdmin, CancellationToken cancellationToken)
+        StartRequest request, bool isAdmin, Answer? answer, CancellationToken cancellationToken)
     {
-        var scope = new OperationScope(services, new(request.Input), cancellationToken) { IsAdmin = isAdmin };
+        var scope = new OperationScope(services, new(request.Input), cancellationToken) { IsAdmin = isAdmin, Answer = answer };
         var cluster = scope.Cluster;
         var operation = Operation.Find(request.DefinitionId)!;
         await operation.AdmitAsync(scope);

@@ -37,10 +37,9 @@ internal sealed class WorkflowOperations(
         if (request.Step is var (instance, execution))
         {
             var key = await StartedOperations.CurrentKeyAsync(instances, instance, execution, cancellationToken);
-            var isUnconfirmed = await usersRuns.IsUnconfirmedAsync(instance, cancellationToken);
+            var isUnattended = await usersRuns.IsUnattendedAsync(instance, cancellationToken);
             var consent = await losses.ConsentAsync(instance, request.Cluster, cancellationToken);
-            var accepted = consent.CoversAll ? null : $"{consent}";
-            request = request with { Key = key, IsUnconfirmed = isUnconfirmed, AcceptedLosses = accepted };
+            request = consent.GiveTo(request) with { Key = key, IsUnattended = isUnattended };
         }
 
         var earlier = await instances.ListAsync(new() { IdempotencyKey = request.Key }, cancellationToken);
@@ -87,11 +86,14 @@ internal sealed class WorkflowOperations(
     private async Task<string> StartAsync(
         OperationRequest request, RunInput input, CancellationToken cancellationToken)
     {
-
-        if (request.IsUnconfirmed)
-            input.Values[UsersRuns.UnconfirmedKey] = true;
+        if (request.IsUnattended)
+            input.Values[UsersRuns.UnattendedKey] = true;
+        if (request.Step is not null)
+            input.Values[LossApprovals.StartedByStepKey] = true;
+        if (request.AcceptsAllLosses)
+            input.Consent = LossConsent.All;
         if (request.AcceptedLosses is { } accepted)
-            input.Values[LossApprovals.ConsentKey] = accepted;
+            input.Consent = LossConsent.Parse(accepted);
         if (request.Firing is { } firing)
             input.Values[ScheduleFiring.InputKey] = firing;
 

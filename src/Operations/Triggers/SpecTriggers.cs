@@ -111,7 +111,7 @@ internal sealed class SpecTriggers(
         return ChangeAsync(trigger, state => state with { PausedAt = since }, cancellationToken);
     }
 
-    public async Task<string> RunNowAsync(ClusterTrigger trigger, LossConsent? accepted, CancellationToken cancellationToken)
+    public async Task<string> RunNowAsync(ClusterTrigger trigger, LossConsent accepted, CancellationToken cancellationToken)
     {
         if (await FindActiveAsync(trigger, cancellationToken) is { DefinitionId: var workflow } active)
             throw new AlreadyRunningException(workflow, trigger.Plan.Name, active.Id, workflow);

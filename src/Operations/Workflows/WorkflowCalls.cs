@@ -11,6 +11,11 @@ internal sealed class WorkflowCalls(IEnumerable<JsonObject> documents)
 
     public static bool HasCalls(JsonObject document) => CallsOf(document).Any();
 
+    /// <summary>False if it has only Elsa's own steps, and calls no other workflow.</summary>
+    public static bool MayReachCluster(JsonObject document) =>
+        DefinitionNodes.All(document["root"])
+            .Any(step => step.ContainsKey("workflowDefinitionId") || !$"{step["type"]}".StartsWith("Elsa.", StringComparison.Ordinal));
+
     /// <summary>An embedded workflow is pinned to a version, and so needs no published one.</summary>
     public static bool Starts(JsonObject document, string id) =>
         CallsOf(document).Any(call => call.Target == id && !call.IsEmbedded);

@@ -89,7 +89,7 @@ internal static class ApiDocument
     {
         Type = JsonSchemaType.Object,
         Required = RunInputReader.Required(workflow).Select(RunInputReader.Path).ToHashSet(),
-        Properties = RunInputReader.Offered(definition["inputs"] as JsonArray)
+        Properties = RunInputReader.OfOperation(definition["inputs"] as JsonArray)
             .ToDictionary(input => RunInputReader.Path((string)input["name"]!), IOpenApiSchema (input) => new OpenApiSchema
             {
                 Type = (string?)input["type"] switch

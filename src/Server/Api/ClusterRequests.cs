@@ -2,7 +2,6 @@ using Masterplan.Activities.Steps;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Runs;
-using Masterplan.Operations.Runs.Reservations;
 using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Definitions;
@@ -39,11 +38,13 @@ internal sealed class ClusterRequests(RunStarting starting, IWorkflowDefinitions
             var input = RunInputReader.Read(operation, declared, request.Content);
             isRead = true;
             context.Concerns(input.Cluster);
-            if (context.Request.Query[LossApprovals.ConsentKey] is [{ } accepted])
-                start.Input[LossApprovals.ConsentKey] = accepted;
 
             var values = start.Input.Concat(input.Values).ToDictionary();
-            return new(start with { Input = values }) { Rejoins = context.Request.Query["rejoin"] == "true" };
+            return new(start with { Input = values })
+            {
+                Rejoins = context.Request.Query["rejoin"] == "true",
+                Answer = new(input.Flag(Answer.AcceptLosses), context.Request.Query[Answer.PlanParameter]),
+            };
         }
     }
 
@@ -58,6 +59,8 @@ internal sealed class ClusterRequests(RunStarting starting, IWorkflowDefinitions
     private static string Place(string path, JsonArray declared)
     {
         var names = declared.Select(input => RunInputReader.Path((string?)input?["name"] ?? "")).ToList();
+        if (Answer.IsAbout(path))
+            return path;
         if (path == "name")
             return RunInputReader.Path(RunInput.ClusterName);
         return names.Contains("spec") && !names.Contains(path.Split('.')[0]) ? $"spec.{path}" : path;

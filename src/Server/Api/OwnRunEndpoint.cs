@@ -2,9 +2,9 @@ using System.ComponentModel;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Runbooks;
 using Masterplan.Operations.Access;
+using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Runbooks;
 using Masterplan.Operations.Plans;
-using Masterplan.Operations.Runs.Reservations;
 using Masterplan.Operations.Schedules;
 using Masterplan.Operations.Setup;
 using Masterplan.Operations.Steering;
@@ -30,18 +30,16 @@ internal static class OwnRunEndpoint
             .Answers<OwnRunPreview>("What a workflow of your own would do with these inputs. Changes nothing.", 400);
     }
 
-    private static Task<OwnRun> StartAsync(string name, OwnRunRequest request, HttpContext context) =>
-        StartWithConsentAsync(name, request, consent: "", context);
-
-    /// <summary>With the consent to a plan's losses, the run asks for an approval before any other loss.</summary>
-    public static async Task<OwnRun> StartWithConsentAsync(string name, OwnRunRequest request, string consent, HttpContext context)
+    public static async Task<OwnRun> StartAsync(
+        string name, OwnRunRequest request, [Description(ScheduleEndpoints.AboutShownPlan)] string? acceptedLosses, HttpContext context)
     {
         context.Concerns(name);
         var (services, token) = (context.RequestServices, context.RequestAborted);
         var workflow = await UsersWorkflows.FindAsync(services, request.Workflow ?? "", token);
         var starting = services.GetRequiredService<RunStarting>();
         var sender = context.Sender(workflow.DefinitionId, request);
-        var started = await starting.StartAsync(sender, () => PrepareAsync(workflow, name, request, consent, context), token);
+        var answer = new Answer(request.AcceptLosses, acceptedLosses);
+        var started = await starting.StartAsync(sender, () => PrepareAsync(workflow, name, request, answer, context), token);
         context.Concerns(name, started.Run);
 
         var known = await services.GetRequiredService<ClusterRegistry>().ListAsync(token);
@@ -54,7 +52,7 @@ internal static class OwnRunEndpoint
     }
 
     private static async Task<RunRequest> PrepareAsync(
-        WorkflowDefinition workflow, string name, OwnRunRequest request, string consent, HttpContext context)
+        WorkflowDefinition workflow, string name, OwnRunRequest request, Answer answer, HttpContext context)
     {
         var (services, token) = (context.RequestServices, context.RequestAborted);
         var start = new StartRequest(workflow.DefinitionId)
@@ -64,14 +62,19 @@ internal static class OwnRunEndpoint
             Input = await ReadInputsAsync(workflow, name, request, context),
             TriggerActivityId = await services.GetRequiredService<ScheduleBoard>().EntryOfAsync(workflow, token),
         };
-        if (consent.Length > 0)
-            start.Input[LossApprovals.ConsentKey] = consent;
         AuditTrail.Describe($"Start {DefinitionAudit.Title(workflow)}");
 
         // A command that has started its own host continues the run that it was interrupted in.
         var isServed = services.GetRequiredService<HostSetup>().Begin.IsCompleted;
         var isQueued = isServed && await services.GetRequiredService<IStartQueues>().HasQueueAsync(workflow.Id, name);
-        return new(start) { Rejoins = !isQueued };
+        var needsPlan = answer.HasPlan || WorkflowCalls.MayReachCluster(workflow.Document);
+        return new(start) { Rejoins = !isQueued, Answer = answer, ReadPlan = needsPlan ? ReadPlanAsync : null };
+
+        async Task<PlanOutline> ReadPlanAsync()
+        {
+            var plan = await services.GetRequiredService<RunPreviews>().ReadAsync(workflow.DefinitionId, new(start.Input), token);
+            return plan.OutlineOfAll();
+        }
     }
 
     public static async Task<OwnRunPreview> PlanAsync(string name, OwnRunRequest request, HttpContext context)
@@ -114,6 +117,10 @@ internal sealed record OwnRunRequest(string? Workflow, Dictionary<string, string
     [Description("The name of a case in these results.")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Case { get; init; }
+
+    [Description("Accept all losses.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool AcceptLosses { get; init; }
 }
 
 internal sealed record OwnRun(string Run, bool Rejoined)

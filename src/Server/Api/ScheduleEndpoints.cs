@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Masterplan.Activities.Scopes;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Runs;
 using Masterplan.Operations.Schedules;
@@ -10,6 +9,8 @@ namespace Masterplan.Server.Api;
 
 internal static class ScheduleEndpoints
 {
+    public const string AboutShownPlan = "The field of this name in the plan that a person has confirmed. An outdated one is refused.";
+
     public static void MapSchedules(this IEndpointRouteBuilder api)
     {
         api.MapGet("/schedules", (ScheduleBoard board, CancellationToken token) => board.ListAsync(token))
@@ -38,12 +39,12 @@ internal static class ScheduleEndpoints
 
     private static async Task<IResult> RunAsync(
         string id,
-        [Description("The field of this name in the plan that a person has confirmed.")] string? acceptedLosses,
+        [Description(AboutShownPlan)] string? acceptedLosses,
+        [Description("true accepts all losses.")] bool? acceptLosses,
         HttpContext context,
-        ScheduleBoard board)
+        SchedulePlans plans)
     {
-        var accepted = string.IsNullOrEmpty(acceptedLosses) ? null : LossConsent.Parse(acceptedLosses);
-        var run = await board.RunNowAsync(context.Steerer(), id, accepted, context.RequestAborted);
+        var run = await plans.RunAsync(context.Steerer(), id, new(acceptLosses == true, acceptedLosses), context.RequestAborted);
         context.Concerns(null, run);
         var links = RunLinks.Of(run);
         return Results.Accepted(links.Run, new StartedRun(run, links));

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Plans;
 using Masterplan.Operations.Schedules;
+using Masterplan.Operations.Steering;
 using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Definitions;
 
@@ -24,6 +25,17 @@ internal sealed class SchedulePlans(
         var general = await services.GetRequiredService<RunPreviews>().ReadAsync(ScheduleBoard.StartOf(schedule), cancellationToken);
         var hasNotes = general.Obstacles.Count + general.Unreached.Count + general.NotPreviewed.Count + general.Warnings.Count > 0;
         return new(id, title, hasNotes ? [general, .. general.OtherClusters] : general.OtherClusters, nameToType);
+    }
+
+    public Task<string> RunAsync(Requester requester, string name, Answer answer, CancellationToken cancellationToken)
+    {
+        return board.RunNowAsync(requester, name, answer, ReadOutlineAsync, cancellationToken);
+
+        async Task<PlanOutline> ReadOutlineAsync()
+        {
+            var plan = await ReadAsync(name, cancellationToken);
+            return RunPreview.OutlineOfAll(plan.Plans, plan.AcceptedLosses);
+        }
     }
 
     /// <summary>Null unless the schedule can start an operation whose command asks for the cluster's name.</summary>
@@ -63,8 +75,8 @@ internal sealed record SchedulePlan(
 {
     public const string Nothing = "The run would change no cluster.";
 
-    [Description("Pass it to the start, so that the run asks for an approval before any loss that these plans do not list.")]
-    public string AcceptedLosses => $"{RunPreview.ConsentTo(Plans)}";
+    [Description("Pass it to the start, which then accepts the losses of these plans, and is refused if they have changed.")]
+    public string AcceptedLosses => PlanWork.DigestOf(Plans.Select(plan => plan.AcceptedLosses));
 
     [JsonIgnore]
     public bool HasLosses => Plans.Any(plan => plan.Losses.Count > 0);

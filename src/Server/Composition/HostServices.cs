@@ -14,6 +14,7 @@ using Masterplan.Activities.Steps;
 using Masterplan.Exoscale.Http;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Approvals;
+using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Apply;
 using Masterplan.Operations.Clusters.Backups;
 using Masterplan.Operations.Clusters.Certificates;

@@ -29,7 +29,7 @@ internal sealed class Terminal(Scene scene, SimulatedHost host)
         var backup = await NamedBackupAsync(arguments);
         var upgrade = arguments[0] == "rollback" ? (await StatusAsync())?.Upgrade : null;
         var dryRun = await DryRunAsync(arguments);
-        var typed = await RunAsync(arguments) with
+        var typed = await RunWithAnswerAsync(arguments) with
         {
             NamedBackup = backup,
             NamedVersion = upgrade?.From,
@@ -85,6 +85,18 @@ internal sealed class Terminal(Scene scene, SimulatedHost host)
         return typed with { Plan = plan };
     }
 
+    /// <summary>People add --yes only after a command has listed its losses. Events choose the consent of an apply themselves.</summary>
+    private async Task<TypedCommand> RunWithAnswerAsync(IReadOnlyList<string> arguments)
+    {
+        var typed = await RunAsync(arguments);
+        var lacksYes = typed.Errors.Contains("Add --yes to accept these losses", StringComparison.Ordinal);
+        if (!lacksYes || arguments[0] == "apply")
+            return typed;
+
+        var repeated = await RunAsync([.. arguments, "--yes"]);
+        return repeated with { Arguments = arguments, Shown = typed.Shown };
+    }
+
     private bool IsSteady(NodeState node)
     {
         if (scene.Injuries.Open.ContainsKey(node.Name))
@@ -132,6 +144,7 @@ internal sealed class Terminal(Scene scene, SimulatedHost host)
         var shown = string.Join(' ', arguments.Select(WithoutFolder));
         return new(arguments, $"`masterplan {shown}`", output.Run is null ? exitCode : ExitCodes.Success)
         {
+            HasConsent = arguments.Contains("--yes") || arguments.Contains("--plan"),
             Run = output.Run, Output = output.ToString(), Errors = errors.ToString(),
         };
     }
@@ -160,6 +173,9 @@ internal sealed record TypedCommand(IReadOnlyList<string> Arguments, string Show
     public string? Run { get; init; }
 
     public bool IsNewRun => Output.Contains("""{"event":"run-started""", StringComparison.Ordinal);
+
+    /// <summary>The person has accepted the losses, at once or after the command has listed them.</summary>
+    public bool HasConsent { get; init; }
 
     /// <summary>The content of its file.</summary>
     public ClusterSpec? Spec { get; init; }

@@ -62,6 +62,7 @@ internal sealed partial class OwnWorkflow(ParsedFile file, ClusterSpec? given)
             CorrelationId = scene.Name,
             TriggerActivityId = References.Text(Entry()?["id"]),
         };
+        request.Input[Answer.AcceptLosses.Name] = true;
         if ($"{Entry()?["type"]}" == "Elsa.HttpEndpoint")
             request.Input[HttpRequestData.InputKey] = EmptyRequest;
         if (HasStep("Masterplan.RebootNode"))

@@ -268,7 +268,7 @@ internal static class Situations
         LocalVolumes.Add(trial, worker);
 
         var inputs = new JsonObject { ["node"] = worker.Name };
-        var request = new OperationRequest(Workflow, scene.Name, inputs, $"{worker.Id}", "a trigger") { IsUnconfirmed = true };
+        var request = new OperationRequest(Workflow, scene.Name, inputs, $"{worker.Id}", "a trigger") { IsUnattended = true };
         var start = await scene.Host.Services.GetRequiredService<IOperations>().StartAsync(request, CancellationToken.None);
         scene.Terminal.Announce(new([Workflow, scene.Name, worker.Name], Workflow, ExitCode: 0) { Run = start.Run });
         trial.Record("trigger", $"A trigger replaces '{worker.Name}', which has a local volume.");
@@ -290,7 +290,7 @@ internal static class Situations
         scene.Workloads.Try(objects => Workloads.Create(objects, "configmaps", Marker, ""));
 
         var inputs = new JsonObject { ["backup"] = EtcdBackups.Latest };
-        var request = new OperationRequest(WorkflowIds.Restore, scene.Name, inputs, $"{scene.Now:O}", "a trigger") { IsUnconfirmed = true };
+        var request = new OperationRequest(WorkflowIds.Restore, scene.Name, inputs, $"{scene.Now:O}", "a trigger") { IsUnattended = true };
         var start = await scene.Host.Services.GetRequiredService<IOperations>().StartAsync(request, CancellationToken.None);
         scene.Terminal.Announce(
             new(["restore", scene.Name], WorkflowIds.Restore, ExitCode: 0) { Run = start.Run, NamedBackup = named!.TakenAt });

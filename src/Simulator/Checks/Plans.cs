@@ -59,6 +59,9 @@ internal sealed class Plans
         if (deleted is not null && plan.Losses is [])
             return $"its plan names no loss, despite this change: {deleted.What}";
 
+        if (deleted is not null && !planned.Typed.HasConsent && !deleted.Data.Name.Contains("-spare", StringComparison.Ordinal))
+            _scene.Break(Promise.Data, $"{planned.Typed} has made this change without a yes: {deleted.What}");
+
         if (GapOf(planned, deleted) is { } gap && !plan.Effects.Any(effect => effect.Contains("API", StringComparison.Ordinal)))
             return $"its plan does not announce that the API fails {gap}.";
 

@@ -233,7 +233,7 @@ public sealed partial class Stage
             throw new InvalidOperationException("It would stop this process: write the test in tests/System/Rehearsals.");
         _kubeconfig = null;
         var begun = isRemote ? Task.CompletedTask : StartRehearsalAsync();
-        var words = isRemote ? arguments : WithoutSpeed(arguments);
+        var words = WithYes(isRemote ? arguments : WithoutSpeed(arguments));
         return Add(new VirtualCommand(NewProcess(), _clock, words, Surroundings(more), input, begun, mergesErrors));
     }
 }

@@ -66,11 +66,11 @@ public sealed class KitTemplateTests
         await ShouldBeOrdinaryAsync(stage, "v1.37.1", nodes: 5);
     }
 
-    private static string[] Build(string spec) => ["run", "Build a small cluster", "demo", "--input", $"Spec={spec}"];
+    internal static string[] Build(string spec) => ["run", "Build a small cluster", "demo", "--input", $"Spec={spec}"];
 
-    private static string[] Upgrade(string version) => ["run", "Upgrade node by node", "demo", "--input", $"Version={version}"];
+    internal static string[] Upgrade(string version) => ["run", "Upgrade node by node", "demo", "--input", $"Version={version}"];
 
-    private static async Task PublishAsync(Stage stage)
+    internal static async Task PublishAsync(Stage stage)
     {
         foreach (var template in Templates)
             (await stage.RunAsync("workflows", "new", template, $"{stage.Data}-files")).ShouldSucceed();

@@ -34,7 +34,7 @@ public sealed class TaskPageTests
     public async Task Commands_print_what_the_page_shows(string name, int part)
     {
         var page = new TaskPage(name);
-        await using var stage = new Stage();
+        await using var stage = new Stage { SaysYes = false };
         await stage.BootstrapAsync(stage.Write(DefaultSpec));
         using var shell = new ReadersShell(stage);
 

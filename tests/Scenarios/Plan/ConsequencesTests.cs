@@ -1,4 +1,4 @@
-using Masterplan.Activities.Scopes;
+using System.Net;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Meetings;
 using Masterplan.Scenarios.WorstDay;
@@ -70,49 +70,37 @@ public sealed class ConsequencesTests
         await ShouldAskForLaterVolumeAsync(await stage.ServeAsync(TestContext.Current.CancellationToken));
     }
 
-    [Fact]
-    public async Task A_volume_that_appears_after_the_question_needs_an_approval()
+    [Theory]
+    [InlineData("volume")]
+    [InlineData("hostPath")]
+    public async Task Data_that_appears_after_the_question_outdates_its_plan(string data)
     {
         await using var stage = await WithVolumeAsync();
-        var listed = (await stage.SucceedAsync("worker-replace demo worker-2 --dry-run")).Texts("losses");
-        var key = await stage.KeyAsync();
-        await AddVolumeAsync(stage, "later");
-        var remote = await stage.ServeAsync(TestContext.Current.CancellationToken, role: "admin");
-        using var http = stage.Http(new(remote.Address));
-        http.DefaultRequestHeaders.Authorization = new("ApiKey", key);
+        await stage.KubectlSucceedsAsync("label namespace default pod-security.kubernetes.io/enforce=privileged");
+        var shown = (await stage.SucceedAsync("worker-replace demo worker-2 --dry-run")).Summary["acceptedLosses"];
+        await (data == "volume" ? AddVolumeAsync(stage, "later") : AddFolderAsync(stage, "later"));
 
-        var path = $"workflows/worker-replace?acceptedLosses={LossConsent.Of(listed)}";
-        (await http.PostAsJsonAsync(path, new { cluster = "demo", node = "demo-worker-2" })).EnsureSuccessStatusCode();
+        using var answer = await ReplaceAsync(await stage.ServeAsync(TestContext.Current.CancellationToken), shown);
 
-        await ShouldAskForLaterVolumeAsync(remote);
+        answer.StatusCode.ShouldBe(HttpStatusCode.BadRequest);
+        (await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken)).ShouldContain("The plan has changed");
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_hostPath_that_gets_data_after_the_question_needs_an_approval(bool isDuringDrain)
+    [Fact]
+    public async Task A_hostPath_that_gets_data_during_the_drain_needs_an_approval()
     {
         await using var stage = new Stage();
         await stage.BootstrapAsync(workers: 2);
         await stage.KubectlSucceedsAsync("label namespace default pod-security.kubernetes.io/enforce=privileged");
         await AddFolderAsync(stage, "listed");
         await stage.KubectlSucceedsAsync("create pdb strict --selector app=listed --min-available 1");
-        var listed = (await stage.RunAsync("worker-replace", "demo", "worker-2", "--dry-run")).Texts("losses");
-        var key = await stage.KeyAsync();
-        if (!isDuringDrain)
-            await AddFolderAsync(stage, "later");
+        var shown = (await stage.RunAsync("worker-replace", "demo", "worker-2", "--dry-run")).Summary["acceptedLosses"];
         var remote = await stage.ServeAsync(TestContext.Current.CancellationToken, role: "admin");
-        using var http = stage.Http(new(remote.Address));
-        http.DefaultRequestHeaders.Authorization = new("ApiKey", key);
 
-        var path = $"workflows/worker-replace?acceptedLosses={LossConsent.Of(listed)}";
-        (await http.PostAsJsonAsync(path, new { cluster = "demo", node = "demo-worker-2" })).EnsureSuccessStatusCode();
-        if (isDuringDrain)
-        {
-            await stage.UntilAsync(async () => (await stage.KubectlAsync("get", "nodes")).Output.Contains("SchedulingDisabled"));
-            await Task.Delay(TimeSpan.FromMinutes(1), stage.Clock, TestContext.Current.CancellationToken);
-            await AddFolderAsync(stage, "later");
-        }
+        (await ReplaceAsync(remote, shown)).EnsureSuccessStatusCode();
+        await stage.UntilAsync(async () => (await stage.KubectlAsync("get", "nodes")).Output.Contains("SchedulingDisabled"));
+        await Task.Delay(TimeSpan.FromMinutes(1), stage.Clock, TestContext.Current.CancellationToken);
+        await AddFolderAsync(stage, "later");
 
         await stage.KubectlSucceedsAsync("delete pdb strict");
         await ShouldAskAsync(remote, "Pod 'default/later' loses the data of its hostPath /srv/later on 'demo-worker-2'.");
@@ -156,6 +144,13 @@ public sealed class ConsequencesTests
 
         plan.Steps().ShouldContain(step => step.Contains("Start") && step.Contains("demo-master-2"), plan.Output);
         plan.Summary["warnings"].ShouldMatch("demo-master-2.* does not answer five minutes after its start, its machine is replaced");
+    }
+
+    private static async Task<HttpResponseMessage> ReplaceAsync(Remote remote, string shownPlan)
+    {
+        using var http = remote.Stage.Http(new(remote.Address));
+        http.DefaultRequestHeaders.Authorization = new("ApiKey", remote.Key);
+        return await http.PostAsJsonAsync($"workflows/worker-replace?acceptedLosses={shownPlan}", new { cluster = "demo", node = "demo-worker-2" });
     }
 
     private static Task ShouldAskForLaterVolumeAsync(Remote remote) =>

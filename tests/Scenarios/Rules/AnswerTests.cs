@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Scopes;
-using Masterplan.Operations.Plans;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Meetings;
 using Masterplan.Scenarios.Runbooks;
@@ -79,6 +78,7 @@ public sealed class AnswerTests
         {
             Fields = "addOns: {coreDns: false, metricsServer: false, volumes: false, networkPolicies: false, ingressElasticIp: true}",
         },
+        ["Safeguard"] = LossCase.OfSpec("maintenance: {freezes: [2099-12-24]}"),
         ["Credentials"] = new("cluster-rotation", _ => new { leak = "demo-worker-1" }),
     };
 
@@ -123,6 +123,12 @@ public sealed class AnswerTests
         var answer = await ShowAsync(stage, desk, loss, way);
 
         var isLost = await loss.AddItem!(stage);
+        if (way == "plan")
+        {
+            (await Should.ThrowAsync<HttpRequestException>(answer)).Message.ShouldContain("The plan has changed");
+            return;
+        }
+
         var run = await answer();
 
         await desk.QuestionAsync(run);
@@ -151,8 +157,8 @@ public sealed class AnswerTests
         var inputs = loss.InputsOf("");
         if (way == "plan")
         {
-            var plan = (await desk.PlanAsync(loss.Operation, inputs)).Deserialize<RunPreview>(JsonSerializerOptions.Web)!;
-            return () => desk.StartAsync(loss.Operation, inputs, $"?acceptedLosses={RunPreview.ConsentTo(plan)}");
+            var plan = await desk.PlanAsync(loss.Operation, inputs);
+            return () => desk.StartAsync(loss.Operation, inputs, $"?acceptedLosses={plan["acceptedLosses"]}");
         }
 
         var run = way == "second person" ? await desk.StartAsync(loss.Operation, inputs) : await desk.StartOwnAsync();

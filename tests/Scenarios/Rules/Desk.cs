@@ -30,10 +30,11 @@ internal sealed class Desk(Stage stage, HttpClient http)
     {
         var body = inputs.DeepClone();
         body["cluster"] = "demo";
+        body["acceptLosses"] = true;
         return $"{(await PostAsync($"workflows/{operation}{query}", body))["run"]}";
     }
 
-    public async Task<string> StartOwnAsync() => $"{(await PostAsync("api/clusters/demo/runs", new { workflow = "mine" }))["run"]}";
+    public async Task<string> StartOwnAsync() => $"{(await PostAsync("api/clusters/demo/runs", new { workflow = "mine", acceptLosses = true }))["run"]}";
 
     /// <summary>The open approval, or null if the run has ended or is suspended without one.</summary>
     public async Task<Line?> QuestionAsync(string run)
@@ -59,8 +60,7 @@ internal sealed class Desk(Stage stage, HttpClient http)
     {
         using var answer = await http.PostAsJsonAsync(path, body, Token);
         var text = await answer.Content.ReadAsStringAsync(Token);
-        answer.IsSuccessStatusCode.ShouldBeTrue(text);
-        return JsonNode.Parse(text)!;
+        return answer.IsSuccessStatusCode ? JsonNode.Parse(text)! : throw new HttpRequestException(text);
     }
 }
 

@@ -112,11 +112,9 @@ public sealed class LossApprovalTests
         (await stage.StatusOfAsync(run)).ShouldBe("cancelled");
     }
 
-    [Theory]
+    [Fact]
     [Trait("Length", "long")]
-    [InlineData(true, "succeeded")]
-    [InlineData(false, "open")]
-    public async Task A_trigger_that_runs_now_asks_only_for_losses_that_its_plan_has_not_listed(bool isListed, string expected)
+    public async Task A_trigger_that_runs_now_starts_only_with_a_plan_that_lists_all_its_losses()
     {
         await using var stage = new Stage();
         await stage.BootstrapAsync(workers: 2);
@@ -128,16 +126,12 @@ public sealed class LossApprovalTests
         using var http = stage.Http(new(remote.Address));
         http.DefaultRequestHeaders.Authorization = new("ApiKey", remote.Key);
 
-        using var answer = await http.PostAsync($"api/schedules/auto@demo/run?acceptedLosses={(isListed ? later : earlier)}", null, Flows.Token);
+        using var refused = await http.PostAsync($"api/schedules/auto@demo/run?acceptedLosses={earlier}", null, Flows.Token);
+        using var started = await http.PostAsync($"api/schedules/auto@demo/run?acceptedLosses={later}", null, Flows.Token);
 
-        answer.EnsureSuccessStatusCode();
-        var seen = "";
-        await stage.UntilAsync(async () =>
-        {
-            seen = (await remote.RunAsync("approvals")).Output + (await remote.RunAsync("runs", "--search", "worker-remove")).Output;
-            return seen.Contains("\"open\"") || seen.Contains("\"succeeded\"");
-        });
-        seen.ShouldContain($"\"{expected}\"");
+        ((int)refused.StatusCode, (int)started.StatusCode).ShouldBe((400, 202));
+        var run = (await stage.RunsOfAsync("worker-remove")).ShouldHaveSingleItem().Id;
+        await stage.UntilAsync(async () => await stage.StatusOfAsync(run) == "succeeded");
     }
 
     private static string TriggerOf(string workflow, string inputs = "") =>

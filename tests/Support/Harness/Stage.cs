@@ -19,6 +19,9 @@ public sealed partial class Stage : IAsyncDisposable
     /// <summary>What the test's own environment must not bring into the program.</summary>
     public static readonly string[] Foreign = ["MASTERPLAN_API_KEY", "MASTERPLAN_SERVER", "EXOSCALE_API_KEY", "EXOSCALE_API_SECRET", "EXO_API_KEY", "EXO_API_SECRET", "EXOSCALE_API_ENDPOINT", "MASTERPLAN_DATA"];
 
+    private static readonly string[] Destructive =
+        ["teardown", "restore", "recover", "undelete", "rotate", "worker-remove", "worker-replace", "master-remove", "master-replace", "run"];
+
     private readonly List<Running> processes = [];
     private readonly List<IDisposable> owned = [];
     private string root = Directory.CreateTempSubdirectory("masterplan-rehearsals-").FullName;
@@ -29,6 +32,9 @@ public sealed partial class Stage : IAsyncDisposable
 
     /// <summary>More environment for the program.</summary>
     public Dictionary<string, string?> Environment { get; } = new(StringComparer.Ordinal) { ["MASTERPLAN_ALLOW_PRIVATE_ADDRESSES"] = "true" };
+
+    /// <summary>Most tests are about what a run does, so the commands that can destroy something get --yes. A test of consent switches this off.</summary>
+    public bool SaysYes { get; set; } = true;
 
     /// <summary>All that was printed so far.</summary>
     public List<string> Printed { get; } = [];
@@ -173,6 +179,18 @@ public sealed partial class Stage : IAsyncDisposable
         Printed.Add(ended.Output);
         Printed.Add(ended.Errors);
         return ended;
+    }
+
+    private string[] WithYes(string[] arguments)
+    {
+        var mayLose = arguments switch
+        {
+            ["bootstrap", ..] => arguments.Contains("--spec") || arguments.Contains("--start-empty"),
+            [var command, ..] => Destructive.Contains(command),
+            _ => false,
+        };
+        var needsYes = SaysYes && mayLose && !arguments.Contains("--yes") && !arguments.Contains("--dry-run");
+        return needsYes ? [.. arguments, "--yes"] : arguments;
     }
 
     private Running Add(Running running)

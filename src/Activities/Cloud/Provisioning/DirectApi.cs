@@ -108,12 +108,10 @@ internal static class DirectApi
 
     private static async Task<CloudStep> ReleaseAsync(ClusterScope scope, ElasticIp ip)
     {
-        if (scope.Preview is { } preview)
-        {
-            var text = $"The address {ip.Ip} of the API is released. Every kubeconfig that names it stops working.";
-            preview.Losses.Enqueue(new(LossKind.Address, $"{ip.Id}", text));
+        var text = $"The address {ip.Ip} of the API is released. Every kubeconfig that names it stops working.";
+        await DataLoss.OfResource("Release the address of the API", new(LossKind.Address, $"{ip.Id}", text)).ConfirmAsync(scope);
+        if (scope.Preview is not null)
             await ReportUsersAsync(scope);
-        }
 
         // Lists do not show which elastic IPs an instance has.
         var (cloud, token) = (scope.Cloud, scope.CancellationToken);

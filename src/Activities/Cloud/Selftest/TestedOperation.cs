@@ -18,10 +18,10 @@ internal static class TestedOperation
         var operations = context.GetRequiredService<IOperations>();
         if (test.Step.Run is null)
         {
-            // Only an admin can begin a self-test.
+            // Only an admin can begin a self-test, and its cluster has no data.
             var caller = $"run {ClusterScope.RunOf(context)}";
             var request = new OperationRequest(operation, test.Cluster, inputs, test.Step.Id, caller);
-            var start = await operations.StartAsync(request with { IsAdmin = true }, test.CancellationToken);
+            var start = await operations.StartAsync(request with { IsAdmin = true, AcceptsAllLosses = true }, test.CancellationToken);
             if (start.Run is null)
                 return Progress.NotYet(start.Obstacle);
 

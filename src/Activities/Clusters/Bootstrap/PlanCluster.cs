@@ -78,7 +78,9 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
         if (AsksForChange(context))
         {
             var current = known?.ReadSpec().LastKnown;
-            await BackupLosses.ConfirmSpecAsync(new(context, new ClusterPlan(next.Spec), cancellationToken), current?.Backup);
+            var planned = new ClusterScope(context, new ClusterPlan(next.Spec), cancellationToken);
+            await ConfirmOmissionsAsync(planned, current);
+            await BackupLosses.ConfirmSpecAsync(planned, current?.Backup);
             await PatchLeader.CheckAsync(registry, next.Spec, current, cancellationToken);
             if (current is not null)
                 await EtcdUpgrade.PrepareAsync(
@@ -134,8 +136,20 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
         if (AsksForChange(context) && preview.Stored is { SecondPerson: true } && !preview.Plan.Spec.SecondPerson)
             preview.Warnings.Enqueue("A second person must approve that `secondPerson` is switched off.");
 
+        await ConfirmOmissionsAsync(planned, preview.Stored);
         await BackupLosses.ConfirmSpecAsync(planned, preview.Stored?.Backup);
         await AnswerAsync(planned, known);
+    }
+
+    private async Task ConfirmOmissionsAsync(ClusterScope planned, ClusterSpec? stored)
+    {
+        var (text, next) = (planned.Context.Get(Spec) ?? "", planned.Plan.Spec);
+        if (stored is null || SpecText.IsBlank(text))
+            return;
+
+        var losses = SpecSafeguard.Omitted(stored, next, text, planned.Clock.GetUtcNow())
+            .ConvertAll(omitted => new Loss(LossKind.Safeguard, $"{next.Name}/{omitted.Path}", omitted.Describe(next)));
+        await new DataLoss($"End safeguards of cluster '{next.Name}'", losses).ConfirmAsync(planned);
     }
 
     /// <summary>A bootstrap passes its own input, and an empty one asks for the defaults.</summary>

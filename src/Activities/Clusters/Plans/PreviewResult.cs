@@ -63,6 +63,6 @@ internal sealed class PreviewResult(Preview preview)
     private Loss LossOf(string machine)
     {
         var fate = preview.GetsNewMachine(machine) ? "is drained and replaced," : "is deleted";
-        return new(LossKind.Machine, machine, $"Instance '{machine}' {fate} with everything on its disk.");
+        return Loss.OfMachine(machine, $"Instance '{machine}' {fate} with everything on its disk.");
     }
 }

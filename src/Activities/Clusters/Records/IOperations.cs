@@ -20,10 +20,12 @@ public sealed record OperationRequest(string Operation, string Cluster, JsonObje
     /// <summary>Otherwise, it has the rights of an operator.</summary>
     internal bool IsAdmin { get; init; }
 
-    /// <summary>No person has seen its losses.</summary>
-    internal bool IsUnconfirmed { get; init; }
+    /// <summary>No person has started it, or the run that asks.</summary>
+    internal bool IsUnattended { get; init; }
 
-    /// <summary>The losses that were accepted for the run that asks. Null accepts all.</summary>
+    internal bool AcceptsAllLosses { get; init; }
+
+    /// <summary>The losses that a person has accepted for the run that asks, or for a trigger. Null if there are none.</summary>
     internal string? AcceptedLosses { get; init; }
 
     /// <summary>The input that tells when a schedule's run was due.</summary>

@@ -15,6 +15,9 @@ internal interface IUsersRuns
     /// <summary>Why the run may not work on this cluster. Null if its starter may change it.</summary>
     string? RefusalOf(ActivityExecutionContext step, Func<string> cluster);
 
+    /// <summary>Whether it is a user's own workflow, or was called by one.</summary>
+    Task<bool> IsOfUserAsync(string instance, CancellationToken cancellationToken);
+
     /// <summary>No start has checked the input of a child.</summary>
     Task<bool> IsChildAsync(string instance, CancellationToken cancellationToken);
 

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Drains;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
@@ -7,7 +8,8 @@ namespace Masterplan.Activities.Repair;
 
 [Activity("Masterplan", "Repair",
     "Decides whether to replace a worker that is not Ready. "
-        + "A freeze prevents that, and so do too many unhealthy workers (repair.maxUnhealthyPercent) or the lack of a Ready one.",
+        + "A freeze prevents that, and so do too many unhealthy workers (repair.maxUnhealthyPercent) or the lack of a Ready one. "
+        + "If its disk has a local volume, the step asks for an approval.",
     DisplayName = "Decide replacement")]
 public sealed class DecideReplacement : NodeActivity
 {
@@ -40,6 +42,8 @@ public sealed class DecideReplacement : NodeActivity
             return false;
         }
 
+        // The machine keeps running while a person decides, and may still recover.
+        await DiskData.ConfirmAsync(scope, name);
         await scope.ChangeRepairsAsync(changed => changed.Counted.TryAdd(scope.Run, scope.Clock.GetUtcNow()));
         await scope.NoteAsync(repair => repair with { Remedy = "Its machine was replaced." });
         return true;

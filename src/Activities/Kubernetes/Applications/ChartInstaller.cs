@@ -55,8 +55,10 @@ internal sealed class ChartInstaller(ClusterScope scope, ClusterObjects objects,
         if (await SettledHistoryAsync() is not [.., var last] history)
             return;
 
-        var loss = $"Chart '{inventory.Name}' is uninstalled from namespace {inventory.Namespace}.";
-        scope.Preview?.Losses.Enqueue(new(LossKind.Workload, $"Chart {inventory.Namespace}/{inventory.Name}", loss));
+        var text = $"Chart '{inventory.Name}' is uninstalled from namespace {inventory.Namespace}.";
+        var loss = new Loss(LossKind.Workload, $"Chart {inventory.Namespace}/{inventory.Name}", text);
+        await DataLoss.OfResource($"Uninstall chart '{inventory.Name}'", loss).ConfirmAsync(scope);
+
         var doomed = new HashSet<ObjectKey>();
         var spared = new SparedObjects(scope);
         foreach (var key in last.Keys.Where(key => !key.HoldsData() && !spared.Has(key)))

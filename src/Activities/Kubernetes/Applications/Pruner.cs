@@ -80,10 +80,12 @@ internal sealed class Pruner(ClusterScope scope, ClusterObjects objects, Owners 
         FutureCluster.Of(scope)?.NoteDeleted(found.Key.Id());
         await DependentData.PreviewAsync(scope, objects.Api, found);
         var text = $"{found.Key} of {inventory.Title} is deleted{contents}.";
+
+        // A plan cannot know what Helm leaves behind, so the consent to a chart's change covers its objects without data.
         if (found.Key.HoldsData())
             await new DataLoss($"Delete {found.Key}", new Loss(LossKind.StoredObject, $"{found.Key}", text)).ConfirmAsync(scope);
-        else
-            scope.Preview?.Losses.Enqueue(new(LossKind.Workload, $"{found.Key}", text));
+        else if (scope.Preview is not null || !inventory.IsChart)
+            await DataLoss.OfResource($"Delete {found.Key}", new(LossKind.Workload, $"{found.Key}", text)).ConfirmAsync(scope);
 
         if (found.Live!["metadata"]!["deletionTimestamp"] is null)
         {

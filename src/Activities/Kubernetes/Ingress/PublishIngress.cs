@@ -81,7 +81,9 @@ public sealed class PublishIngress : CloudActivity, IPreviewed
     {
         if (ip is not null)
         {
-            scope.Preview?.Losses.Enqueue(new(LossKind.Address, $"{ip.Id}", $"The address {ip.Ip} of ingress is released."));
+            var loss = new Loss(LossKind.Address, $"{ip.Id}", $"The address {ip.Ip} of ingress is released.");
+            await DataLoss.OfResource("Release the address of ingress", loss).ConfirmAsync(scope);
+
             var holders = (await WorkersAsync(scope)).Where(worker => worker.Has(ip.Id));
             if (await IngressAddress.DetachAsync(scope, ip.Id, [.. holders]) is { IsSettled: false } detaching)
                 return detaching;

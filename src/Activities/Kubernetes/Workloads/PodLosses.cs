@@ -22,6 +22,7 @@ internal static class PodLosses
         return new(kind, $"{lastingName}/{part}", text)
         {
             Released = describe(lastingName, null),
+            IsOfJob = kind == LossKind.PodData && workload.Kind == "Job",
             ScratchSince = kind == LossKind.PodData ? pod.Metadata.CreationTimestamp : null,
         };
     }

@@ -1,7 +1,9 @@
 using k8s;
 using k8s.Models;
+using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 using Masterplan.Activities.Workloads;
@@ -50,6 +52,23 @@ internal static class DiskData
         }
 
         return losses;
+    }
+
+    /// <summary>Asks early, before a drain or a stop. The interlock asks again for what has arrived by the deletion.</summary>
+    public static async Task ConfirmAsync(ClusterScope scope, string node)
+    {
+        if (await scope.FindApiServerAsync() is not { } api)
+            return;
+
+        var consent = await LossConsent.OfAsync(scope);
+        var losses = await NeedingConsentAsync(api, node, consent, scope.CancellationToken);
+        if (consent.Uncovered(losses).Count == 0)
+            return;
+
+        // The data of a deleted instance is lost already.
+        var instances = await CloudResources.InstancesAsync(scope, node);
+        if (instances.Count > 0)
+            await DataLoss.OfVolumes(node, losses).ConfirmAsync(scope);
     }
 
     /// <summary>Warns of each loss once in a turn. After a new one, the step must wait until the warning is stored.</summary>

@@ -41,8 +41,9 @@ public sealed class DrainNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrupt
 
     internal static async Task<Progress> AdvanceAsync(ClusterScope scope, string name, bool forGood)
     {
+        // After its eviction, no pod shows any more that a folder has data.
         if (forGood && !NodeDrain.HasBegun(scope.Context))
-            await ConfirmLossesAsync(scope, name);
+            await DiskData.ConfirmAsync(scope, name);
 
         var preparation = await scope.Service<IGate>().PrepareDrainAsync(scope, name);
         if (!preparation.IsDone)
@@ -60,16 +61,6 @@ public sealed class DrainNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrupt
             return Progress.Done;
 
         return await NodeDrain.AdvanceAsync(scope, api, node, forGood);
-    }
-
-    /// <summary>After its eviction, no pod shows any more that a folder has data.</summary>
-    private static async Task ConfirmLossesAsync(ClusterScope scope, string node)
-    {
-        if (await scope.FindApiServerAsync() is not { } api)
-            return;
-
-        var losses = await DiskData.NeedingConsentAsync(api, node, await LossConsent.OfAsync(scope), scope.CancellationToken);
-        await DataLoss.OfVolumes(node, losses).ConfirmAsync(scope);
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => PreviewAsync(scope, NodeOf(scope), scope.Context.Get(ForGood));

@@ -185,7 +185,7 @@ internal sealed class DrainPreview
         if (workload.Loss is { } loss)
         {
             var text = mayChange ? $"{loss} A changed chart may prevent that." : loss;
-            preview.Losses.Enqueue(new(LossKind.Workload, $"{workload.Id}/{workload.Outcome}", text));
+            preview.Losses.Enqueue(new(LossKind.Workload, $"{workload.Id}/{workload.Outcome}", text) { IsOfDrain = true });
         }
 
         var findings = DrainForecast.WebhookObstacles([workload]).ToList();

@@ -9,7 +9,7 @@ namespace Masterplan.Activities.Frames;
 
 [Browsable(false)]
 [Activity("Masterplan", "Approvals",
-    "Asks a second person to accept the losses in the plan of its operation.",
+    "Asks a person to accept the losses in the plan of its operation.",
     DisplayName = "Confirm losses")]
 public sealed class ConfirmLosses : NamedClusterActivity, IUnplanned, ISafeguard
 {

@@ -95,6 +95,8 @@ internal sealed class InterlockCheck(Func<Stakes, Facts, LossConsent, Ruling> de
             throw StrandedWorkloads.Stop(scope, node, keep.Workloads);
 
         AwaitedWorkloads.Note(scope, []);
+        if (facts.AtStake(stakes).HasFlag(Stakes.Disk))
+            await MachineLoss.ConfirmAsync(scope, node);
         if (ruling is Ruling.Ask ask)
             await DataLoss.OfVolumes(node, ask.Losses).ConfirmAsync(scope);
 

@@ -26,6 +26,7 @@ public sealed class DeleteObjects : ObjectSelection, IPreviewed
         // A controller may create successors, which must stay.
         if (scope.Context.GetProperty<string>(FoundKey) is not { } uids)
         {
+            await ConfirmLossesAsync(scope, found);
             scope.Context.SetProperty(FoundKey, string.Join(' ', found.Select(UidOf)));
             return found.Count == 0 ? Progress.Skipped : Progress.NotYet("The deletion begins", TimeSpan.Zero);
         }
@@ -60,9 +61,20 @@ public sealed class DeleteObjects : ObjectSelection, IPreviewed
         }
 
         await scope.ListAsync(found.ConvertAll(ChangeOf));
-        foreach (var one in found.Where(one => one.Key.HoldsData()))
-            scope.Preview!.Losses.Enqueue(new(LossKind.StoredObject, $"{one.Key}", $"{one.Key} is deleted with its data."));
+        await ConfirmLossesAsync(scope, found);
     }
+
+    private static Task ConfirmLossesAsync(ClusterScope scope, List<FoundObject> found)
+    {
+        var losses =
+            from one in found
+            where one.Key.HoldsData()
+            select new Loss(LossKind.StoredObject, $"{one.Key}", $"{one.Key} is deleted with its data.") { CreatedAt = CreationOf(one) };
+        return new DataLoss("Delete objects with their data", [.. losses]) { MayBeUnattended = true }.ConfirmAsync(scope);
+    }
+
+    private static DateTimeOffset? CreationOf(FoundObject found) =>
+        found.Live!["metadata"]!["creationTimestamp"]?.GetValue<DateTimeOffset>();
 
     private static bool IsPod(ObjectKey key) => key is { Group: "", Kind: "Pod" };
 

@@ -14,7 +14,7 @@ internal interface ILossApprovals
     /// <summary>The consent with which the run has started, or has passed a 'Wait for approval'.</summary>
     Task<LossConsent> ConsentAsync(string instance, string cluster, CancellationToken cancellationToken);
 
-    /// <summary>Whether a second person must accept the losses in the plan of this operation, before its first step.</summary>
+    /// <summary>Whether somebody must still accept the losses in the plan of this operation, before its first step.</summary>
     Task<bool> AsksForPlanAsync(string instance, string cluster, CancellationToken cancellationToken);
 
     /// <summary>As <see cref="RequireAsync"/>, for the losses in the plan of the step's operation.</summary>
@@ -27,6 +27,12 @@ internal interface ILossApprovals
 /// <summary>The losses for which one step asks. An operation asks once for each item, however many of its steps cause the loss.</summary>
 internal sealed record DataLoss(string Subject, params IReadOnlyList<Loss> Items)
 {
+    /// <summary>Whoever has set up an unattended run has asked for this. A run that a person has started still needs consent.</summary>
+    public bool MayBeUnattended { get; init; }
+
+    /// <summary>For a machine, an address or an object that holds no stored data.</summary>
+    public static DataLoss OfResource(string subject, Loss item) => new(subject, item) { MayBeUnattended = true };
+
     public static DataLoss OfVolumes(string node, IReadOnlyList<Loss> items) => new($"Delete the local volumes of '{node}'", items);
 
     public static DataLoss OfEtcd(string cluster, params IReadOnlyList<Loss> items) =>
@@ -38,8 +44,11 @@ internal sealed record DataLoss(string Subject, params IReadOnlyList<Loss> Items
         $"Switch off the second person of cluster '{cluster}'",
         new Loss(LossKind.SecondPerson, cluster, "One person can then accept losses and decide approvals alone."));
 
-    public static Loss Teardown(string cluster) =>
-        new(LossKind.Cluster, cluster, $"The machines and cloud resources of cluster '{cluster}' are deleted. This cannot be undone.");
+    public static Loss Teardown(string cluster) => new(
+        LossKind.Cluster,
+        cluster,
+        $"The machines and cloud resources of cluster '{cluster}' are deleted, and so are its keys and backups in the database. "
+            + "This cannot be undone.");
 
     /// <summary>The step that gives up the data calls this, so no drawing can leave it out. A plan lists the items instead.</summary>
     public Task ConfirmAsync(ClusterScope scope)

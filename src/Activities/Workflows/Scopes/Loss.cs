@@ -14,14 +14,28 @@ internal sealed record Loss(LossKind Kind, string Key, string Text)
     /// <summary>For the temporary data of a replica: when its pod was created.</summary>
     public DateTime? ScratchSince { get; init; }
 
+    /// <summary>For an object that a user's step deletes. A run may clean up what was created after its start.</summary>
+    public DateTimeOffset? CreatedAt { get; init; }
+
+    /// <summary>The temporary data of a Job's pod.</summary>
+    public bool IsOfJob { get; init; }
+
     public bool IsStoredData => Kind is LossKind.LocalData or LossKind.StoredObject;
 
-    /// <summary>The spec itself allows expired backups. Without its protection, a cluster loses nothing until a teardown asks.</summary>
-    public bool NeedsSecondPerson => Kind is not (LossKind.Remark or LossKind.ExpiredBackup or LossKind.Protection);
+    /// <summary>A drain interrupts or stops the workload.</summary>
+    public bool IsOfDrain { get; init; }
+
+    /// <summary>Upgrades, reboots and backups cause these losses too, so a workflow that has no others needs no consent.</summary>
+    public bool IsOrdinary => IsOfDrain || Kind is LossKind.PodData or LossKind.ExpiredBackup or LossKind.Unknown or LossKind.Remark;
+
+    /// <summary>The spec itself allows expired backups.</summary>
+    public bool NeedsSecondPerson => Kind is not (LossKind.Remark or LossKind.ExpiredBackup);
 
     /// <summary>Up to 0.6.0, the start of a run accepted these without listing them.</summary>
     public bool WasImplied => Kind
         is LossKind.EtcdData or LossKind.Cluster or LossKind.Volume or LossKind.ClaimChanges or LossKind.BackupHistory;
+
+    public static Loss OfMachine(string node, string text) => new(LossKind.Machine, node, text);
 
     public static Loss Remark(string text) => new(LossKind.Remark, "", text);
 
@@ -70,7 +84,9 @@ internal enum LossKind
     Unknown,
 
     ExpiredBackup,
-    Protection,
+
+    /// <summary>A protection of the cluster that ends because the new spec omits its field.</summary>
+    Safeguard,
 
     /// <summary>A sentence that explains the other losses.</summary>
     Remark,

@@ -6,9 +6,6 @@ namespace Masterplan.Activities.Scopes;
 /// <summary>The losses that a person has accepted for a run, as digests of their IDs. Null accepts all.</summary>
 internal sealed record LossConsent(IReadOnlyList<string>? Digests)
 {
-    /// <summary>So many fit into a request's address. Plans list the losses of stored data first.</summary>
-    private const int MostSent = 400;
-
     private const string IdsMark = "ids";
 
     public static LossConsent All { get; } = new(Digests: null);
@@ -18,7 +15,7 @@ internal sealed record LossConsent(IReadOnlyList<string>? Digests)
     /// <summary>The start of a run for which a person has seen a list. Only such a list has the data of hostPaths.</summary>
     public DateTimeOffset? ListedAt { get; init; }
 
-    /// <summary>The runs and clients of 0.6.0 and earlier have the digests of sentences, and none for an operation's purpose.</summary>
+    /// <summary>The runs of 0.6.0 and earlier have the digests of sentences, and none for an operation's purpose.</summary>
     public bool IsOfSentences { get; init; }
 
     public bool CoversAll => Digests is null;
@@ -42,6 +39,15 @@ internal sealed record LossConsent(IReadOnlyList<string>? Digests)
 
     public LossConsent With(IEnumerable<string> ids) => this with { Digests = [.. Digests ?? [], .. Of(ids).Digests!] };
 
+    /// <summary>Passes this consent on to an operation.</summary>
+    public OperationRequest GiveTo(OperationRequest request)
+    {
+        if (Digests is null)
+            return request with { AcceptsAllLosses = true };
+
+        return Digests.Count == 0 ? request : request with { AcceptedLosses = ToString() };
+    }
+
     public List<Loss> Uncovered(IEnumerable<Loss> losses)
     {
         if (Digests is null)
@@ -57,11 +63,11 @@ internal sealed record LossConsent(IReadOnlyList<string>? Digests)
             || (IsOfSentences && loss.WasImplied);
     }
 
-    /// <summary>The form for requests and inputs. It is never empty, because an empty value counts as none.</summary>
+    /// <summary>The form in which a run's input stores a list.</summary>
     public override string ToString()
     {
         var mark = IsOfSentences ? "" : IdsMark;
-        return $"{mark}-{string.Join('-', Digests?.Take(MostSent) ?? [])}";
+        return $"{mark}-{string.Join('-', Digests ?? [])}";
     }
 
     private static string DigestOf(string id) =>

@@ -59,6 +59,9 @@ public sealed class ConfigurationException : MasterplanException
     {
     }
 
+    internal ConfigurationException(IReadOnlyList<ConfigurationFault> faults, string message)
+        : base(message, isTransient: false, exitCode: 2) => Faults = faults;
+
     public IReadOnlyList<ConfigurationFault> Faults { get; }
 
     private static string Describe(string subject, IReadOnlyList<ConfigurationFault> faults) =>

@@ -2,7 +2,6 @@ using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Plans;
-using Masterplan.Operations.Runs.Reservations;
 
 namespace Masterplan.Operations.Clusters.Apply;
 
@@ -28,34 +27,42 @@ internal sealed record Admission(
     public static async Task GrantAsync(OperationScope scope)
     {
         var request = ApplyRequest.Of(scope);
-        var plan = scope.Get<RecentPlans>().Take(scope, request.Spec)
+        var plan = await scope.Get<RecentPlans>().TakeAsync(scope, request.Spec)
             ?? await new ApplyPlanner(scope, request.Spec).PlanAsync();
         request.Reviewed?.Check(plan);
 
-        var acceptsAll = request.Reviewed is null && scope.Input.Flag(ApplyOperation.AcceptLosses);
-        var losses = acceptsAll ? null : request.Reviewed?.Losses ?? [];
-        var runs = plan.IsUnchanged ? [] : plan.Runs;
-        var admission = new Admission(scope.IsAdmin, runs, [.. PlanFolding.Changes(plan.Plan)], losses);
-        List<ConfigurationFault> faults =
-        [
-            .. plan.Plan.Obstacles.Select(obstacle => new ConfigurationFault("spec", obstacle)),
-            .. admission.Unaccepted(plan),
-        ];
-        if (faults.Count > 0)
-            throw new ConfigurationException($"The apply of cluster '{scope.Cluster}'", faults);
+        var obstacles = plan.Plan.Obstacles.Select(obstacle => new ConfigurationFault("spec", obstacle)).ToList();
+        if (obstacles.Count > 0)
+            throw new ConfigurationException($"The apply of cluster '{scope.Cluster}'", obstacles);
 
+        var losses = request.Reviewed?.Losses ?? await AcceptedLossesAsync(scope, plan.Plan);
         if (await SuspendedApply.FindAsync(scope) is { } replaced && replaced.Run == plan.Replaces)
             await replaced.CancelAsync(scope);
 
+        var runs = plan.IsUnchanged ? [] : plan.Runs;
+        var admission = new Admission(scope.IsAdmin, runs, [.. PlanFolding.Changes(plan.Plan)], losses);
         scope.Input.Values[ApplyOperation.Spec.Name] = request.Spec;
         scope.Input.Values[InputName] = JsonSerializer.Serialize(admission);
         if (losses is not null)
-            scope.Input.Values[LossApprovals.ConsentKey] = $"{LossConsent.Of(losses)}";
+            scope.Input.Consent = LossConsent.Of(losses);
+    }
+
+    /// <summary>Null accepts all. Without a person's answer, the apply has the consent of the step or trigger that starts it.</summary>
+    private static async Task<IReadOnlyList<string>?> AcceptedLossesAsync(OperationScope scope, RunPreview plan)
+    {
+        var consent = scope.Input.Flag(Answer.AcceptLosses) ? LossConsent.All : scope.Input.Consent;
+        if (scope.Answer is { } answer)
+            consent = await answer.ConsentAsync(() => Task.FromResult(plan.Outline()));
+        if (consent.CoversAll)
+            return null;
+
+        var unaccepted = consent.Uncovered(plan.LossItems);
+        return unaccepted.Count == 0 ? plan.LossIds : throw Answer.Refusal(unaccepted);
     }
 
     public List<ConfigurationFault> Unaccepted(ApplyPlan plan) =>
     [
         .. from loss in Losses is null ? [] : plan.LossesBeyond(Losses)
-           select new ConfigurationFault(ApplyOperation.AcceptLosses.Path, $"This loss was not accepted: {loss}"),
+           select new ConfigurationFault(Answer.AcceptLosses.Path, $"This loss was not accepted: {loss}"),
     ];
 }

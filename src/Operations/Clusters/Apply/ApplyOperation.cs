@@ -26,13 +26,6 @@ internal sealed class ApplyOperation : Operation, IOwnPreview
             Joining = Joining.Any,
         };
 
-    public static OperationInput AcceptLosses { get; } =
-        new("AcceptLosses", InputKind.Flag, "Accept all losses. It has no effect with a saved plan.")
-        {
-            Option = "--yes",
-            Joining = Joining.Any,
-        };
-
     public override string Id => WorkflowIds.Apply;
 
     public override string Command => "apply";
@@ -43,7 +36,7 @@ internal sealed class ApplyOperation : Operation, IOwnPreview
 
     public override int Rank => 5;
 
-    public override IReadOnlyList<OperationInput> Inputs => [Spec, Plan, AcceptLosses];
+    public override IReadOnlyList<OperationInput> Inputs => [Spec, Plan, Answer.AcceptLosses];
 
     /// <summary>It keeps the turn between its parts. Each part has its own footprint.</summary>
     public override Footprint Footprint => Footprint.Routine with
@@ -101,14 +94,6 @@ internal sealed class ApplyOperation : Operation, IOwnPreview
     {
         var fields = await Of<BootstrapOperation>().FieldsAsync(scope);
         return [.. fields.Where(field => field.Kind == FieldKind.Spec)];
-    }
-
-    /// <summary>The page of the plan lists the losses above its button.</summary>
-    public override async Task<OperationPlan> PlanAsync(OperationScope scope, FormValues form)
-    {
-        var plan = await base.PlanAsync(scope, form);
-        plan.Input.Values[AcceptLosses.Name] = form.IsConfirmed;
-        return plan;
     }
 
     public async Task<RunPreview> PreviewAsync(

@@ -11,8 +11,6 @@ using Masterplan.Operations.Clusters.Upgrades;
 using Masterplan.Operations.Clusters.Workers;
 using Masterplan.Operations.Plans;
 using Masterplan.Operations.Steering;
-using Masterplan.Runtime.Authoring;
-using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Operations.Clusters.Apply;
 
@@ -147,9 +145,7 @@ internal sealed class ApplyPlanner(OperationScope scope, string spec)
         if (known.SpecYaml != next.Yaml && known.SpecYaml != spec)
             return false;
 
-        var newest = new InstanceFilter { CorrelationId = scope.Cluster, DefinitionId = WorkflowIds.Bootstrap, Take = 1 };
-        var bootstraps = await scope.Get<IWorkflowInstances>().ListAsync(newest, Token);
-        return bootstraps.Items is [{ SubStatus: WorkflowSubStatus.Finished }];
+        return await BootstrapOperation.HasLastSucceededAsync(scope);
     }
 
     /// <summary>All workflows share one preview, so each finds the cluster as the earlier ones leave it.</summary>

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Records;
 using Masterplan.Operations.Catalog;
 
 namespace Masterplan.Operations.Clusters.Apply;
@@ -14,13 +15,15 @@ internal sealed class RecentPlans(TimeProvider clock)
     public void Keep(OperationScope scope, string spec, ApplyPlan plan) =>
         _byCluster[scope.Cluster] = new(spec, scope.IsAdmin, clock.GetTimestamp(), plan);
 
-    public ApplyPlan? Take(OperationScope scope, string spec)
+    public async Task<ApplyPlan?> TakeAsync(OperationScope scope, string spec)
     {
         if (!_byCluster.TryRemove(scope.Cluster, out var recent))
             return null;
 
-        var isSame = recent.Spec == spec && recent.IsAdmin == scope.IsAdmin;
-        return isSame && clock.GetElapsedTime(recent.Made) < Life ? recent.Plan : null;
+        var isSameRequest = recent.Spec == spec && recent.IsAdmin == scope.IsAdmin;
+        var stored = (await scope.FindAsync())?.ReadSpec().LastKnown;
+        var isSameCluster = JsonSerializer.Serialize(stored) == JsonSerializer.Serialize(recent.Plan.Plan.StoredSpec);
+        return isSameRequest && isSameCluster && clock.GetElapsedTime(recent.Made) < Life ? recent.Plan : null;
     }
 
     private sealed record Recent(string Spec, bool IsAdmin, long Made, ApplyPlan Plan);

@@ -1,6 +1,3 @@
-using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Lifecycle.Planning;
-using Masterplan.Activities.Records;
 using Masterplan.Operations.Plans;
 using Masterplan.Operations.Setup;
 
@@ -45,30 +42,5 @@ internal sealed record ReviewedPlan(
         throw PlanFiles.Refusal("It is outdated.", $" It lacks:{string.Concat(named)}{more}");
     }
 
-    private static List<string> WorkOf(ApplyPlan plan)
-    {
-        var preview = plan.Plan;
-        var troubled =
-            from workload in preview.Workloads
-            where workload.Outcome != WorkloadForecast.Moves && workload.Kind != "Job"
-            select $"{workload.Kind} '{workload.Namespace}/{workload.Name}': {workload.Outcome}";
-        return
-        [
-            .. preview.Changes,
-            .. troubled,
-            .. preview.Steps.SelectMany(WorkOf),
-            .. preview.NotPreviewed,
-            .. preview.Unreached,
-        ];
-    }
-
-    /// <summary>Pods and Jobs come and go, so drains count by their nodes, and by their effects on workloads.</summary>
-    private static IEnumerable<string> WorkOf(PlannedStep step)
-    {
-        // The changed fields stand for the changes of the records, which the plans of earlier releases do not list.
-        if (step.Data is { DependsOnTheMoment: true } or { FreesVolumes: true } or { Verb: Verbs.Store })
-            return [];
-
-        return step.Fields.Select(field => $"{step.What}: {field}").DefaultIfEmpty(step.What);
-    }
+    private static List<string> WorkOf(ApplyPlan plan) => [.. PlanWork.Of(plan.Plan), .. plan.Plan.NotPreviewed, .. plan.Plan.Unreached];
 }

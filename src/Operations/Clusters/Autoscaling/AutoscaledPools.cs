@@ -117,6 +117,7 @@ internal sealed class AutoscaledPools(
         var input = RunInput.Of(cluster, more);
         // A lost master is a warning in these runs. Suspended, they would stop all scaling.
         input.Values["Unattended"] = true;
+        input.Values[UsersRuns.UnattendedKey] = true;
         var autoscaler = new Requester.Automation($"cluster-autoscaler of {cluster}", what) { Reason = what };
         // Two equal requests at the same time want one run.
         var request = new RunRequest(new(definitionId) { Input = input.Values }) { Rejoins = true };

@@ -13,6 +13,8 @@ using Masterplan.Operations.Clusters.Health;
 using Masterplan.Operations.Runs.Goals;
 using Masterplan.Operations.Setup;
 using Masterplan.Operations.Triggers;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Runs;
 
 [assembly: Operation(typeof(BootstrapOperation))]
 
@@ -113,6 +115,24 @@ internal sealed class BootstrapOperation : Operation
     }
 
     public override Task CheckAsync(OperationScope scope) => CheckedPlanAsync(scope);
+
+    /// <summary>A stored spec has losses only if its bootstrap has not succeeded.</summary>
+    protected override async Task<bool> MayLoseAsync(OperationScope scope)
+    {
+        if (await scope.FindAsync() is not { } known)
+            return false;
+
+        var next = SpecRevision.Revise(known, scope.Cluster, RequestOf(scope.Input)).Spec;
+        var isChanged = known.ReadSpec().LastKnown is not { } current || SpecChanges.Between(current, next).Count > 0;
+        return isChanged || scope.Input.Flag(StartEmpty) || !await HasLastSucceededAsync(scope);
+    }
+
+    public static async Task<bool> HasLastSucceededAsync(OperationScope scope)
+    {
+        var newest = new InstanceFilter { CorrelationId = scope.Cluster, DefinitionId = WorkflowIds.Bootstrap, Take = 1 };
+        var bootstraps = await scope.Get<IWorkflowInstances>().ListAsync(newest, scope.CancellationToken);
+        return bootstraps.Items is [{ SubStatus: WorkflowSubStatus.Finished }];
+    }
 
     public override IReadOnlyList<Goal> GoalsOf(OperationScope scope) =>
         [LiveGoals.Joined(plan => plan.AllNodes)];

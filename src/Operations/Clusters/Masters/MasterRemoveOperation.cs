@@ -66,14 +66,13 @@ internal sealed class MasterRemoveOperation : Operation
         if (leaving.Count == 0)
             return [];
 
-        var names = string.Join(", ", leaving);
-        var machines = new Loss(LossKind.Machine, names, $"{names} are drained and deleted with everything on them.");
+        var machines = leaving.Select(node => Loss.OfMachine(node, $"{node} is drained and deleted with everything on it."));
         if (staying.Count != 1)
-            return [machines, Loss.Remark("The cluster then survives the loss of one master instead of two.")];
+            return [.. machines, Loss.Remark("The cluster then survives the loss of one master instead of two.")];
 
         var outage = $"The API is unavailable whenever {staying[0]} restarts, also once in this run. "
             + "If that master is lost, only a backup helps.";
-        return [machines, Loss.Remark(outage)];
+        return [.. machines, Loss.Remark(outage)];
     }
 
     public override async Task<IReadOnlyList<string>> ChangesAsync(OperationScope scope)

@@ -69,7 +69,7 @@ internal sealed class TeardownOperation : Operation
             {
                 Text = $"Every instance of cluster '{plan.Name}' is deleted with its disk ({instances} in all).",
             },
-            Loss.Remark($"Its addresses, keys and backups ({backups}) are deleted too. This cannot be undone."),
+            Loss.Remark($"Its addresses, and its keys and backups ({backups}) in the database, are deleted too. This cannot be undone."),
         ];
         var place = scope.Input.Flag(DeleteVolumes) ? 0 : losses.Count;
         losses.InsertRange(place, await VolumesAsync(scope, plan));

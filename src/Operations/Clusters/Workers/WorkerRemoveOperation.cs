@@ -96,14 +96,7 @@ internal sealed class WorkerRemoveOperation : Operation
     {
         var plan = await scope.PlanAsync();
         var leaving = Leaving(plan, scope.Input);
-        if (leaving.Count == 0)
-            return [];
-
-        var names = string.Join(", ", leaving);
-        if (leaving.Count == 1)
-            return [new(LossKind.Machine, names, $"{names} is drained and deleted with everything on it.")];
-
-        return [new(LossKind.Machine, names, $"{names} are drained and deleted with everything on them.")];
+        return [.. leaving.Select(node => Loss.OfMachine(node, $"{node} is drained and deleted with everything on it."))];
     }
 
     public override async Task<IReadOnlyList<string>> ChangesAsync(OperationScope scope)

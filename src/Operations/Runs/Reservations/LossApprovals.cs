@@ -16,8 +16,8 @@ internal sealed class LossApprovals(
     IServiceProvider services, UsersRuns runs, ActiveRuns active, ApprovalBook book, SecondPerson secondPerson, TimeProvider clock)
     : ILossApprovals
 {
-    /// <summary>The input of a run whose starter has seen a list of losses, and the parameter that sends it.</summary>
-    public const string ConsentKey = "AcceptedLosses";
+    /// <summary>An input of the operations that a step starts. No start has checked the losses of their plans.</summary>
+    public const string StartedByStepKey = "StartedByStep";
 
     private const string WaitsProperty = "WaitsForApproval";
 
@@ -28,17 +28,20 @@ internal sealed class LossApprovals(
 
     public async Task<LossConsent> ConsentAsync(string instance, string cluster, CancellationToken cancellationToken)
     {
-        if (await runs.IsUnconfirmedAsync(instance, cancellationToken))
+        if (await runs.IsUnattendedAsync(instance, cancellationToken))
             return LossConsent.None;
 
         var line = await runs.WithAncestorsAsync(instance, cancellationToken);
-        var started = line[^1].Input.GetValueOrDefault(ConsentKey) is { } listed ? LossConsent.Parse($"{listed}") : LossConsent.All;
+        var started = RunInput.Of(line[^1]).Consent;
         var approved = (await book.ListAsync(cluster: null, cancellationToken))
             .Where(approval => approval is { Step: null, Decision: Approval.Approved } && line.Exists(run => run.Id == approval.Run))
             .ToList();
-        if (await secondPerson.OverrulesAsync(line[0], cluster, cancellationToken))
+        var isOverruled = await secondPerson.OverrulesAsync(line[0], cluster, cancellationToken);
+        if (isOverruled)
             (started, approved) = (LossConsent.None, approved.FindAll(approval => approval.Cluster == cluster));
-        if (approved.Count == 0 && started.CoversAll)
+
+        var hasList = approved.Count > 0 || line[^1].Input.ContainsKey(RunInput.AcceptedLossesName);
+        if (!hasList && !isOverruled)
             return started;
 
         // Up to 0.6.0, an approval had only the sentences of its losses.
@@ -51,12 +54,16 @@ internal sealed class LossApprovals(
         var (context, token) = (scope.Context, scope.CancellationToken);
         var consent = await ConsentAsync(context.WorkflowExecutionContext.Id, scope.Cluster, token);
         var open = consent.Uncovered(loss.Items);
+        if (open.Count > 0 && loss.MayBeUnattended)
+            open = await NeedingPersonAsync(scope, open);
         if (open.Count == 0)
             return;
 
         var operation = await OperationOfAsync(context.WorkflowExecutionContext.Id, token);
         var asker = operation?.Id ?? AskerOutsideOperations(scope, open);
-        var asked = (await book.ListAsync(scope.Cluster, token)).Where(approval => approval.Asker == asker).ToList();
+        var asked = (await book.ListAsync(scope.Cluster, token))
+            .Where(approval => approval.Asker == asker || approval.Asker == scope.Run)
+            .ToList();
         var granted = asked.FindAll(approval => approval.Decision == Approval.Approved);
         open = LossConsent.Of(granted.SelectMany(approval => approval.LossIds!)).Uncovered(open);
         if (open.Count > 0)
@@ -69,30 +76,57 @@ internal sealed class LossApprovals(
     /// <summary>The steps of a restore or a recovery ask for themselves, so that a recovery starts stopped masters at once.</summary>
     public async Task<bool> AsksForPlanAsync(string instance, string cluster, CancellationToken cancellationToken)
     {
-        if (!await secondPerson.IsDemandedAsync(cluster, cancellationToken))
-            return false;
-
         var line = await runs.WithAncestorsAsync(instance, cancellationToken);
         var operations = line.FindAll(run => Operation.Ids.Contains(run.DefinitionId) && !run.Does(Duties.ApplySpec));
         if (operations is not [var own] || own.Id != instance || own.Does(Duties.RestoreData))
             return false;
 
-        // The spec itself allows the work of its triggers, but nobody has seen a spec that such a run brings along.
-        var bringsSpec = own.Does(Duties.ConfigureCluster) || line.Exists(run => run.Does(Duties.ApplySpec));
-        return await secondPerson.OverrulesAsync(own, cluster, cancellationToken)
-            || (bringsSpec && await runs.IsUnconfirmedAsync(instance, cancellationToken));
+        var isApplied = line.Exists(run => run.Does(Duties.ApplySpec));
+        if (await secondPerson.IsDemandedAsync(cluster, cancellationToken))
+        {
+            // The spec itself allows the work of its triggers, but nobody has seen a spec that such a run brings along.
+            var bringsSpec = own.Does(Duties.ConfigureCluster) || isApplied;
+            return await secondPerson.OverrulesAsync(own, cluster, cancellationToken)
+                || (bringsSpec && await runs.IsUnattendedAsync(instance, cancellationToken));
+        }
+
+        // The start of an apply checks its plan, whoever asks for it.
+        if (isApplied || Operation.Find(own.DefinitionId)!.Consent == Consent.None || RunInput.Of(own).Consent.CoversAll)
+            return false;
+        if (await runs.IsUnattendedAsync(instance, cancellationToken))
+            return own.Does(Duties.ConfigureCluster);
+
+        return own.ParentInstanceId is not null || own.Input.ContainsKey(StartedByStepKey);
     }
 
     public async Task RequirePlanAsync(ClusterScope scope)
     {
-        var run = (await runs.WithAncestorsAsync(scope.Context.WorkflowExecutionContext.Id, scope.CancellationToken))[0];
-        var losses = await PlanOfAsync(run, scope.CancellationToken);
+        var (instance, token) = (scope.Context.WorkflowExecutionContext.Id, scope.CancellationToken);
+        if ((await ConsentAsync(instance, scope.Cluster, token)).CoversAll)
+            return;
+
+        var run = (await runs.WithAncestorsAsync(instance, token))[0];
+        var needsSecondPerson = await secondPerson.IsDemandedAsync(scope.Cluster, token);
+        var losses = (await PlanOfAsync(run, token)).Where(loss => needsSecondPerson ? loss.NeedsSecondPerson : !loss.IsOrdinary);
         var subject = $"{Operation.Find(run.DefinitionId)!.Label}: accept the losses of cluster '{scope.Cluster}'";
-        await new DataLoss(subject, [.. losses.Where(loss => loss.NeedsSecondPerson)]).ConfirmAsync(scope);
+        await new DataLoss(subject, [.. losses]).ConfirmAsync(scope);
     }
 
     public Task ExpireOutdatedAsync(string cluster, CancellationToken cancellationToken) =>
         book.ExpireOutdatedAsync(cluster, cancellationToken);
+
+    /// <summary>A restore or recovery has its own consent, and rebuilds whatever it must.</summary>
+    private async Task<List<Loss>> NeedingPersonAsync(ClusterScope scope, List<Loss> losses)
+    {
+        var (instance, token) = (scope.Context.WorkflowExecutionContext.Id, scope.CancellationToken);
+        if (await runs.IsUnattendedAsync(instance, token) || (await scope.FootprintAsync()).Reach == Reach.Alone)
+            return [];
+
+        // Kubernetes cuts its times to whole seconds.
+        var root = (await runs.WithAncestorsAsync(instance, token))[^1];
+        var began = DateTimeOffset.FromUnixTimeSeconds(root.CreatedAt.ToUnixTimeSeconds());
+        return losses.FindAll(loss => loss.CreatedAt is null || loss.CreatedAt < began);
+    }
 
     /// <summary>A loop can restore the same backup twice, and loses other changes each time.</summary>
     private static string AskerOutsideOperations(ClusterScope scope, List<Loss> losses) =>
@@ -203,17 +237,11 @@ internal sealed class LossApprovals(
         try
         {
             var plans = services.GetRequiredService<IOperationPlans>();
-            return await plans.LossesAsync(Operation.Find(run.DefinitionId)!, RunInput.Of(run), token);
+            return (await plans.OutlineAsync(Operation.Find(run.DefinitionId)!, RunInput.Of(run), token)).Losses;
         }
         catch (Exception fault) when (ClusterFaults.IsOfOneCluster(fault, token))
         {
             return [Loss.Unknown($"Further losses are not known: {fault.Message}")];
         }
     }
-}
-
-/// <summary>A plan needs the list of active runs, so plans are a higher layer.</summary>
-internal interface IOperationPlans
-{
-    Task<IReadOnlyList<Loss>> LossesAsync(Operation operation, RunInput input, CancellationToken cancellationToken);
 }

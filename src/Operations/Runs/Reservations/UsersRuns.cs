@@ -29,8 +29,8 @@ internal sealed class UsersRuns(
     SteeringLimits limits)
     : IUsersRuns
 {
-    /// <summary>An input of the runs that triggers and hooks start, directly or through a step.</summary>
-    public const string UnconfirmedKey = "StartedUnconfirmed";
+    /// <summary>An input of the runs that triggers, hooks and the autoscaler start, directly or through a step.</summary>
+    public const string UnattendedKey = "StartedUnconfirmed";
 
     private const int MostKept = 2_000;
 
@@ -103,6 +103,9 @@ internal sealed class UsersRuns(
             ? limits.RightsOf(found.RootInstanceId, Caller.Of(found))?.ToJson()
             : null;
 
+    public async Task<bool> IsOfUserAsync(string instance, CancellationToken cancellationToken) =>
+        Includes((await WithAncestorsAsync(instance, cancellationToken))[^1]);
+
     public async Task<bool> IsChildAsync(string instance, CancellationToken cancellationToken)
     {
         var run = await instances.GetAsync(instance, cancellationToken);
@@ -125,19 +128,17 @@ internal sealed class UsersRuns(
         return true;
     }
 
-    /// <summary>Whether no person has started it. The spec itself allows repairs and autoscaling.</summary>
-    public async Task<bool> IsUnconfirmedAsync(string instance, CancellationToken token)
+    /// <summary>Whether no person has started it. A check for repairs chooses its own work, even if a person starts it.</summary>
+    public async Task<bool> IsUnattendedAsync(string instance, CancellationToken token)
     {
         var line = await WithAncestorsAsync(instance, token);
         var root = line[^1];
-        if (root.Input.ContainsKey(UnconfirmedKey))
+        if (root.Input.ContainsKey(UnattendedKey) || IsScheduled(root))
             return true;
-        if (IsScheduled(root))
-            return !line.Exists(run => run.Does(Duties.RepairWorkers | Duties.RepairMaster));
-
-        // Commands start an operation through its HTTP endpoint.
-        if (root.Input.ContainsKey(HttpRequestData.InputKey))
+        if (!Includes(root))
             return Operation.Find(root.DefinitionId) is null;
+        if (root.Input.ContainsKey(HttpRequestData.InputKey))
+            return true;
 
         var steps = await instances.ExecutionsAsync(root.Id, null, isCompleted: true, token);
         return steps.Any(step => step.ActivityType is "Elsa.Event");

@@ -5,7 +5,6 @@ using Masterplan.Operations.Access;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Bootstrap;
 using Masterplan.Operations.Plans;
-using Masterplan.Operations.Runs.Reservations;
 using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Runs;
@@ -133,13 +132,28 @@ internal static class OperationPages
             return await askAgain([]);
         try
         {
-            return form.IsConfirmed
-                ? await StartAsync(operation, subject, form, context)
-                : await ShowPlanAsync(operation, subject, form, context);
+            return await StartOrShowAsync(
+                form, () => StartAsync(operation, subject, form, context), () => ShowPlanAsync(operation, subject, form, context));
         }
         catch (Exception exception) when (exception is MasterplanException or AlreadyRunningException)
         {
             return await askAgain(Faults(exception));
+        }
+    }
+
+    /// <summary>Start runs only the plan that was on the screen. If that is outdated, the person sees the new one.</summary>
+    public static async Task<IResult> StartOrShowAsync(FormValues form, Func<Task<IResult>> start, Func<Task<IResult>> showPlan)
+    {
+        if (!form.IsConfirmed)
+            return await showPlan();
+
+        try
+        {
+            return await start();
+        }
+        catch (ConfigurationException refusal) when (Answer.IsMissing(refusal))
+        {
+            return await showPlan();
         }
     }
 
@@ -153,7 +167,7 @@ internal static class OperationPages
         var preview = await context.Service<RunPreviews>().ReadAsync(plan.Operation, plan.Input, token);
         var advice = subject.IsNew ? SpecPreset.WarningsOf(plan.Input.Text(BootstrapOperation.Spec), subject.Cluster) : [];
         preview = preview with { Warnings = [.. preview.Warnings, .. advice] };
-        return View.Of<PlanPage>(new PlanView(subject, form, plan.Effects, preview)).Answer();
+        return new PlanView(subject, form, plan.Effects, preview).Show();
     }
 
     private static async Task<IResult> StartAsync(Operation operation, FormSubject subject, FormValues form, HttpContext context)
@@ -169,9 +183,7 @@ internal static class OperationPages
         {
             var plan = await operation.PlanAsync(new(context.RequestServices, RunInput.Of(subject.Cluster), token), form);
             var start = new StartRequest(plan.Operation.Id) { Input = plan.Input.Values };
-            if (form[LossApprovals.ConsentKey] is [_, ..] accepted)
-                start.Input[LossApprovals.ConsentKey] = accepted;
-            return new(start);
+            return new(start) { Answer = form.Answer };
         }
     }
 

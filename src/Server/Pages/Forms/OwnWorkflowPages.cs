@@ -33,7 +33,8 @@ internal static class OwnWorkflowPages
             return Ask(name, workflow, workflow.FieldsOf(null), form, []);
         try
         {
-            return form.IsConfirmed ? await StartAsync(name, workflow, form, context) : await ShowPlanAsync(name, workflow, form, context);
+            return await OperationPages.StartOrShowAsync(
+                form, () => StartAsync(name, workflow, form, context), () => ShowPlanAsync(name, workflow, form, context));
         }
         catch (Exception exception) when (exception is MasterplanException or AlreadyRunningException)
         {
@@ -45,12 +46,12 @@ internal static class OwnWorkflowPages
     {
         AuditTrail.Describe($"Show the plan of '{workflow.Name}'");
         var preview = await OwnRunEndpoint.PlanAsync(cluster, workflow.Read(form), context);
-        return View.Of<PlanPage>(new PlanView(new(cluster, workflow.Name), form, [], preview)).Answer();
+        return new PlanView(new(cluster, workflow.Name), form, [], preview).Show();
     }
 
     private static async Task<IResult> StartAsync(string cluster, OwnWorkflow workflow, FormValues form, HttpContext context)
     {
-        var started = await OwnRunEndpoint.StartWithConsentAsync(cluster, workflow.Read(form), form[PlanView.ConsentField], context);
+        var started = await OwnRunEndpoint.StartAsync(cluster, workflow.Read(form), form.Answer.ShownPlan, context);
         RunOrigin.Explain(form[OperationPages.Reason]);
         return View.SeeOther($"/runs/{started.Run}", context);
     }

@@ -2,7 +2,6 @@ using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle.Planning;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Plans;
-using Masterplan.Operations.Runs.Reservations;
 using Masterplan.Server.Pages.Parts;
 
 namespace Masterplan.Server.Pages.Forms;
@@ -15,7 +14,9 @@ internal sealed record PlanGroup(string Title, Tone? Tone, IReadOnlyList<string>
 
 internal sealed record PlanView(FormSubject Subject, FormValues Form, IReadOnlyList<string> Effects, RunPreview Preview)
 {
-    public const string ConsentField = LossApprovals.ConsentKey;
+    public const string ConsentField = Answer.PlanParameter;
+
+    public const string Outdated = "Nothing was started, because the plan has changed. This is the new plan.";
 
     /// <summary>The fields that the plan's page adds to those of the form.</summary>
     public static readonly string[] OwnFields =
@@ -26,9 +27,12 @@ internal sealed record PlanView(FormSubject Subject, FormValues Form, IReadOnlyL
 
     public IReadOnlyList<string> Losses => [.. Others.Prepend(Preview).SelectMany(plan => plan.Losses)];
 
-    public string Consent => $"{RunPreview.ConsentTo([Preview, .. Others])}";
-
     public PlanTable Table => new(Preview, Effects);
+
+    /// <summary>Start has shown this plan instead of running an earlier one.</summary>
+    public bool ReplacesOutdated => Form.IsConfirmed;
+
+    public IResult Show() => View.Of<PlanPage>(this).Answer(ReplacesOutdated ? StatusCodes.Status409Conflict : StatusCodes.Status200OK);
 }
 
 /// <summary>The effects are those that the form knows, besides the preview's.</summary>

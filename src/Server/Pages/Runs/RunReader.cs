@@ -24,7 +24,7 @@ internal sealed record RunView(NamedRun Run, RunDetail Detail, RunTree Tree, Dat
     private static readonly string[] NotGiven =
     [
         HttpRequestData.InputKey, ScheduleFiring.InputKey, CannedResults.InputKey,
-        UsersRuns.UnconfirmedKey, LossApprovals.ConsentKey, RunStarter.InputKey, "Run",
+        UsersRuns.UnattendedKey, LossApprovals.StartedByStepKey, RunInput.AcceptedLossesName, RunStarter.InputKey, "Run",
     ];
 
     public required RunOrigin Origin { get; init; }

@@ -1,4 +1,3 @@
-using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Schedules;
@@ -64,27 +63,35 @@ internal static class SchedulePages
     });
 
     /// <summary>Shows the plan. Only the form below the plan starts the run.</summary>
-    private static Task<IResult> RunNowAsync(string id, HttpContext context) => ActAsync(context, async board =>
+    private static Task<IResult> RunNowAsync(string id, HttpContext context) => ActAsync(context, async _ =>
     {
         var (plans, token) = (context.Service<SchedulePlans>(), context.RequestAborted);
         var form = await OperationPages.ReadAsync(context);
-        if (!form.IsConfirmed)
+        return await OperationPages.StartOrShowAsync(form, StartAsync, ShowPlanAsync);
+
+        async Task<IResult> ShowPlanAsync()
         {
             AuditTrail.Describe($"Show the plan of the schedule '{id}'");
-            return View.Of<RunNowPage>(new RunNowView(await plans.ReadAsync(id, token))).Answer();
+            var view = new RunNowView(await plans.ReadAsync(id, token));
+            if (!form.IsConfirmed)
+                return View.Of<RunNowPage>(view).Answer();
+
+            return View.Of<RunNowPage>(view with { Fault = PlanView.Outdated }).Answer(StatusCodes.Status409Conflict);
         }
 
-        if (await plans.NameToTypeAsync(id, token) is { } name && form[OperationPages.Name].Trim() != name)
+        async Task<IResult> StartAsync()
         {
-            var again = new RunNowView(await plans.ReadAsync(id, token), $"Nothing was started. Type '{name}' to continue.");
-            return View.Of<RunNowPage>(again).Answer(StatusCodes.Status400BadRequest);
-        }
+            if (await plans.NameToTypeAsync(id, token) is { } name && form[OperationPages.Name].Trim() != name)
+            {
+                var again = new RunNowView(await plans.ReadAsync(id, token), $"Nothing was started. Type '{name}' to continue.");
+                return View.Of<RunNowPage>(again).Answer(StatusCodes.Status400BadRequest);
+            }
 
-        var sender = context.Steerer(context.Request.FormFields());
-        var run = await board.RunNowAsync(sender, id, LossConsent.Parse(form[PlanView.ConsentField]), token);
-        RunOrigin.Explain(form[OperationPages.Reason]);
-        context.Concerns(null, run);
-        return View.SeeOther($"/runs/{run}", context);
+            var run = await plans.RunAsync(context.Steerer(context.Request.FormFields()), id, form.Answer, token);
+            RunOrigin.Explain(form[OperationPages.Reason]);
+            context.Concerns(null, run);
+            return View.SeeOther($"/runs/{run}", context);
+        }
     });
 
     private static async Task<IResult> ActAsync(HttpContext context, Func<ScheduleBoard, Task<IResult>> act)

@@ -117,6 +117,7 @@ public sealed partial class Stage
 
     private Running StartMasterplan(string[] arguments, bool isRemote, Dictionary<string, string?>? more = null)
     {
+        arguments = WithYes(arguments);
         if (inside is null)
             return Add(new ChildProcess(program, arguments, Surroundings(more)));
         if (isRemote)

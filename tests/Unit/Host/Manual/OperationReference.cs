@@ -37,9 +37,9 @@ internal static class OperationReference
     private static string? ConsentOf(Operation operation) => operation.Consent switch
     {
         _ when operation.AsksWithPlan => "In a terminal, it shows its plan and asks first.",
-        Consent.Plan => "In a terminal, it asks before losses, and [more often on Exoscale](command-line.md#confirmations).",
-        Consent.Losses => "In a terminal, it shows the losses and asks first.",
-        Consent.LossesByName => "In a terminal, it shows the losses and asks for the cluster's name.",
+        Consent.Plan => "Its losses need [consent](command-line.md#confirmations). On Exoscale, a terminal also asks about other changes.",
+        Consent.Losses => "Its losses need [consent](command-line.md#confirmations).",
+        Consent.LossesByName => "Its losses need [consent](command-line.md#confirmations). A terminal asks for the cluster's name.",
         _ => null,
     };
 

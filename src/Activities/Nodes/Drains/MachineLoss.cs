@@ -1,0 +1,28 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+
+namespace Masterplan.Activities.Drains;
+
+/// <summary>The deletion of a node's machine needs consent, even if Kubernetes knows of no data on its disk.</summary>
+internal static class MachineLoss
+{
+    public static async Task ConfirmAsync(ClusterScope scope, string node)
+    {
+        if (scope.Preview is not null || await IsTemporaryAsync(scope, node))
+            return;
+
+        var loss = Loss.OfMachine(node, $"Instance '{node}' is deleted with everything on its disk.");
+        await DataLoss.OfResource($"Delete the machine of '{node}'", loss).ConfirmAsync(scope);
+    }
+
+    /// <summary>No plan lists a surge node, or a machine that the run itself has ordered.</summary>
+    private static async Task<bool> IsTemporaryAsync(ClusterScope scope, string node)
+    {
+        var machine = await scope.FindInstanceAsync(node);
+        if (machine is null || machine.Run == scope.Run)
+            return true;
+
+        var spares = await scope.Service<DrainRecords>().SparesAsync(scope.Cluster, scope.CancellationToken);
+        return spares.Any(spare => spare.Name == node);
+    }
+}
