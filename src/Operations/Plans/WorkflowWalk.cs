@@ -1,3 +1,4 @@
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 using Masterplan.Operations.Catalog;
@@ -37,6 +38,13 @@ internal sealed class WorkflowWalk(IServiceProvider services, UnpublishedWorkflo
         var declared = await InputsOfAsync(started, cancellationToken);
         var input = RunInputReader.Read(started, declared, inputs, preview.Plan.Name);
         await WalkAsync(operation, input.Values, preview, cancellationToken);
+
+        // The steps of all other operations list their losses themselves.
+        if (started.Footprint.Does(Duties.RotateAuthorities))
+        {
+            foreach (var loss in await started.LossesAsync(new(services, input, cancellationToken)))
+                preview.Losses.Enqueue(loss);
+        }
     }
 
     /// <summary>The run and its active children keep their versions. Later children get the published ones.</summary>

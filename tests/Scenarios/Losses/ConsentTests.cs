@@ -85,8 +85,10 @@ public sealed class ConsentTests
         }
 
         await cell.ShouldBeRefusedAsync(reply, refusal);
+
+        // A page marks up the time in brackets.
         if (!cell.Way.IsOwn)
-            reply.Text.ShouldContain($"{plan["losses"]![index]}");
+            reply.Text.ShouldContain($"{plan["losses"]![index]}".Split(" (")[0]);
         if (!cell.Way.IsPage)
             reply.Text.ShouldContain(refusal == 2 ? "--yes" : "acceptLosses");
     }
