@@ -11,6 +11,10 @@ internal sealed class Traffic
 {
     private readonly Scene _scene;
     private readonly HashSet<Guid> _spoiled = [];
+
+    /// <summary>A person has deleted the Node objects of these spoiled nodes, and with them any cordon.</summary>
+    private readonly HashSet<Guid> _unregistered = [];
+
     private readonly HashSet<(string Node, string Change)> _victims = [];
 
     /// <summary>The check runs after every change of the world, so it saves its work until then.</summary>
@@ -95,6 +99,8 @@ internal sealed class Traffic
             else if (_spoiled.Add(node.Id) && _scene.IsExpectedToWork(node))
                 _victims.Add((node.Name, string.Join(' ', node.Machine.Network.NotForwarding)));
 
+            if (_spoiled.Contains(node.Id) && !node.IsRegistered)
+                _unregistered.Add(node.Id);
             if (_scene.IsMaster(node) || BrokenPart(node) is null)
                 continue;
 
@@ -112,7 +118,8 @@ internal sealed class Traffic
 
     private void NoticeRepair(NodeState node)
     {
-        if (!_spoiled.Remove(node.Id) || !node.HasOurCordon)
+        var mayBeInTurn = _unregistered.Remove(node.Id) || node.HasOurCordon;
+        if (!_spoiled.Remove(node.Id) || !mayBeInTurn)
             return;
 
         var isOfOtherRun = _scene.Runs.Has(RunbookEvents.Cut) && _scene.Runs.Has(WorkflowIds.Bootstrap);

@@ -22,6 +22,13 @@ public sealed class RunbookRegressionTests
         Script.WithLateOperator(masters: 3, "cutting-command spec-flag@2 pause#1@3")
             .ShouldReachAsync("pause | bootstrap has succeeded | resume | cutting-command has failed");
 
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData("encryption@4 ", "bootstrap has succeeded | Node 'demo-worker-2' did not pass the gate")]
+    [InlineData("", "Node 'demo-worker-1' waits at the gate | cutting-command has failed")]
+    public Task A_worker_whose_Node_was_deleted_passes_its_gate_only_if_a_bootstrap_has_repaired_it(string bootstrap, string situation) =>
+        Script.WithTwoWorkers($"cutting-command {bootstrap}kubectl-delete-node#1@4").ShouldReachAsync(situation);
+
     [Fact]
     [Trait("Length", "long")]
     public Task An_operation_is_not_blamed_for_the_drain_of_a_users_workflow() =>
