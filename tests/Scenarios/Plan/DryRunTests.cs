@@ -149,7 +149,7 @@ public sealed class DryRunTests
             Step("Launch", "Masterplan.LaunchCoreOsNode", ("node", "demo-worker-2")));
         (await DryRunAsync(stage, "compact demo")).Losses.Count.ShouldBe(2);
 
-        using var compact = stage.Start("compact", "demo");
+        using var compact = stage.Start("compact", "demo", "--yes");
         (await compact.NextAsync(line => line["message"].Contains("approvals approve"))).ShouldNotBeNull();
 
         (await stage.RunAsync("approvals")).Texts("consequences").ShouldBe([Loss]);
