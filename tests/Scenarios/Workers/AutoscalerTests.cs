@@ -4,7 +4,9 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Specs;
 using Masterplan.Operations.Clusters.Autoscaling.Protocol;
 using Masterplan.Rehearsals.Harness;
+using Masterplan.Scenarios.Losses;
 using Masterplan.Services;
+
 using State = Masterplan.Operations.Clusters.Autoscaling.Protocol.InstanceStatus.Types.InstanceState;
 
 namespace Masterplan.Scenarios.Workers;
@@ -50,6 +52,23 @@ public sealed class AutoscalerTests
         (await NodesAsync(stage)).ShouldBe(["demo-gpu-1", "demo-gpu-2", "demo-master-1", "demo-worker-1"]);
         (await stage.RunAsync("audit", "--cluster", "demo")).ShouldSucceed().Lines.Count(line => line["who"] == "cluster-autoscaler of demo" && line["run"].Length > 0).ShouldBe(3);
         await stage.ShouldBeAsPlannedAsync();
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task The_removal_of_a_worker_with_a_local_volume_waits_for_an_approval()
+    {
+        await using var stage = new Stage();
+        await BootstrapAsync(stage, out var port);
+        (await stage.RunAsync("worker-add", "demo", "--pool", "gpu", "--workers", "1")).ShouldSucceed();
+        await LossCase.AddLocalVolumeAsync(stage, "demo-gpu-1");
+        using var server = await ServingHost.StartAsync(stage, Stage.Speed, Token, null, "--autoscaler-port", port);
+        using var autoscaler = await AutoscalerClient.ConnectAsync(stage);
+
+        await DeleteAsync(autoscaler, new() { ProviderID = await ProviderIdAsync(stage, "demo-gpu-1") });
+
+        await stage.UntilAsync(async () => (await stage.RunAsync("approvals")).Output.Contains("PersistentVolume 'orders'"));
+        (await NodesAsync(stage)).ShouldContain("demo-gpu-1");
     }
 
     [Fact]
