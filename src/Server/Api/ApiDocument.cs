@@ -61,6 +61,11 @@ internal static class ApiDocument
             Name = "Prefer", In = ParameterLocation.Header, Schema = new OpenApiSchema { Type = JsonSchemaType.String },
             Description = "With wait=SECONDS, the answer waits for the run, and has its result.",
         };
+        var shownPlan = new OpenApiParameter
+        {
+            Name = Answer.PlanParameter, In = ParameterLocation.Query, Schema = new OpenApiSchema { Type = JsonSchemaType.String },
+            Description = ScheduleEndpoints.AboutShownPlan,
+        };
         var content = new Dictionary<string, IOpenApiMediaType>
         {
             ["application/json"] = new OpenApiMediaType { Schema = Inputs(workflow, definition) },
@@ -69,13 +74,13 @@ internal static class ApiDocument
         {
             Summary = $"{definition["description"]} Answers with the run's id and links; a fault of the request starts nothing.",
             Description = Needs(AccessRole.Operator),
-            Parameters = [key, prefer],
+            Parameters = [key, prefer, shownPlan],
             RequestBody = new OpenApiRequestBody { Required = true, Content = content },
             Responses = new OpenApiResponses
             {
                 ["200"] = Response("With a wait: the run has succeeded."),
                 ["202"] = Response("Started: the run's id, and links to the run, its events, its cluster and its viewer."),
-                ["400"] = Response("Every fault, under the path of the member that it is about."),
+                ["400"] = Response("Every fault, under the path of its field. Losses that nobody has accepted are under acceptLosses."),
                 ["409"] = Response("Another run of the cluster is under way; links say which."),
                 ["500"] = Response("With a wait: the run has failed, is suspended, or was cancelled."),
             },
