@@ -104,7 +104,10 @@ internal sealed class TestServer : IAsyncDisposable
         var server = new TestServer(folder, await MasterplanHost.CreateAsync(setup, replace, Token), rehearsal);
         await server.Services.GetRequiredService<AccessStore>().ChangeAsync(list => list with { Users = Users });
         await server.host.StartAsync(Token);
-        server.Client = new HttpClient(new HttpClientHandler { AllowAutoRedirect = false, UseCookies = false }) { BaseAddress = server.Address };
+
+        // By default, a client that expects 100 Continue sends its body after a second. A refusal that comes later breaks the pipe.
+        var handler = new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false, Expect100ContinueTimeout = Guard };
+        server.Client = new HttpClient(handler) { BaseAddress = server.Address };
         return server;
     }
 
