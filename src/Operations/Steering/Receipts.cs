@@ -49,7 +49,10 @@ internal sealed class Receipts(ReservationBook reservations, IWorkflowInstances 
             var runs = batch.SelectMany(entry => entry.Receipt?.Runs ?? []).ToList();
             var stored = await StoredAsync(runs, token);
             foreach (var entry in batch.Where(entry => !stored.Overlaps(entry.Receipt?.Runs ?? [])))
-                reservations.Delete(PlaceOf(entry.Name));
+            {
+                if (entry.Receipt is not null || !await HasRunAsync(entry.Name, token))
+                    reservations.Delete(PlaceOf(entry.Name));
+            }
         }
     }
 
@@ -90,7 +93,8 @@ internal sealed class Receipts(ReservationBook reservations, IWorkflowInstances 
         }
         catch (Exception refusal) when (isFirst && HasChangedNothing(refusal))
         {
-            if (reservations.Find<Entry>(PlaceOf(key.Name))?.Receipt is null)
+            var hasRun = await HasRunAsync(key.Name, CancellationToken.None);
+            if (!hasRun && reservations.Find<Entry>(PlaceOf(key.Name))?.Receipt is null)
                 reservations.Delete(PlaceOf(key.Name));
             throw;
         }
@@ -106,6 +110,19 @@ internal sealed class Receipts(ReservationBook reservations, IWorkflowInstances 
 
     private static RunStateException Unfinished() => new("", $"The first request with this {RequestKey.Header} has not ended, "
         + "or its server has stopped meanwhile. Check whether it took effect. If it did not, send the request with a new key.");
+
+    /// <summary>A run may have lost its receipt in a crash. Only the entry then shows which request has started the run.</summary>
+    private async Task<bool> HasRunAsync(string keyName, CancellationToken token)
+    {
+        foreach (var key in (string[])[keyName, RequestKey.OfOneAmongMany(keyName, index: 0)])
+        {
+            var page = await instances.ListAsync(new() { IdempotencyKey = key }, token);
+            if (page.Items.Count > 0)
+                return true;
+        }
+
+        return false;
+    }
 
     private async Task<HashSet<string>> StoredAsync(List<string> runs, CancellationToken token)
     {

@@ -19,6 +19,9 @@ internal sealed record RequestKey(string Name, string Fingerprint)
     public static string NameOf(string scope, string key) =>
         "request " + Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes<string[]>([scope, key])));
 
+    /// <summary>The key of a run whose request has started several.</summary>
+    public static string OfOneAmongMany(string name, int index) => $"{name} {index}";
+
     /// <summary>The order of an object's fields does not count.</summary>
     public static string FingerprintOf(params object?[] parts)
     {

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Masterplan.Activities.Steps;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Activities.Http;
@@ -100,6 +101,31 @@ public sealed class RequestKeyTests(SteeredServer fixture) : IClassFixture<Steer
         acts.ShouldBe(1);
 
         Task<Receipt> ActAsync() => Task.FromResult(new Receipt([$"run-{++acts}"]));
+    }
+
+    [Theory]
+    [InlineData("", typeof(OperationCanceledException))]
+    [InlineData(" 0", typeof(OperationCanceledException))]
+    [InlineData("", typeof(IOException))]
+    public async Task A_run_without_a_receipt_never_answers_another_request(string index, Type fault)
+    {
+        var trial = await fixture.NewTrialAsync();
+        await trial.PublishAsync();
+        var clock = new FakeTimeProvider(TimeProvider.System.GetUtcNow());
+        var receipts = ActivatorUtilities.CreateInstance<Receipts>(fixture.Server.Services, clock);
+        var (key, start) = ($"{Guid.NewGuid()}", new StartRequest(trial.Workflow));
+        await Assert.ThrowsAsync(fault, () => receipts.UntilDoneAsync(Requester.Masterplan with { Key = new(key, "first") }, async () =>
+        {
+            await fixture.Get<IWorkflowRuntime>().StartAsync(start with { IdempotencyKey = key + index }, Token);
+            throw (Exception)Activator.CreateInstance(fault)!;
+        }));
+
+        clock.Advance(TimeSpan.FromDays(2));
+        await receipts.DeleteOldAsync(Token);
+
+        var other = Requester.Masterplan with { Key = new(key, "second") };
+        var refusal = await Should.ThrowAsync<ConfigurationException>(() => fixture.Get<RunStarting>().StartAsync(other, new RunRequest(start), Token));
+        refusal.Message.ShouldContain("another request");
     }
 
     [Fact]
