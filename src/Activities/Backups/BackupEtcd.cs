@@ -21,6 +21,19 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed, IMayFail
 
     private const string TakenProperty = "Taken";
 
+    public BackupEtcd() => AttemptTimeout = new(VolumeBackup.AttemptTimeout);
+
+    [Input(
+        Category = "Retry",
+        DisplayName = "Attempt timeout",
+        Description = "How long one attempt may take. It includes the snapshots of volumes.",
+        DefaultValue = "01:00:00")]
+    public new Input<TimeSpan> AttemptTimeout
+    {
+        get => base.AttemptTimeout;
+        set => base.AttemptTimeout = value;
+    }
+
     [Input(
         DisplayName = "Before restore",
         Description = "The backup contains what a restore is about to replace. "

@@ -40,7 +40,7 @@ internal sealed class ClaimUser(JsonObject pod)
         string? problem = null;
         try
         {
-            await SnapshotRetries.RunAsync(scope, async () =>
+            await SnapshotRetries.RunAsync(scope, progress: () => pending.Count, async () =>
             {
                 await using var node = await scope.OpenAsync(pod.String("spec.nodeName"));
                 while (problem is null && pending.Count > 0)

@@ -12,11 +12,13 @@ internal static class SnapshotRetries
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
 
-    public static async Task RunAsync(ClusterScope scope, Func<Task> work)
+    /// <summary>The time for retries begins again whenever <paramref name="progress"/> has changed since the last fault.</summary>
+    public static async Task RunAsync(ClusterScope scope, Func<int> progress, Func<Task> work)
     {
         long? firstFault = null;
         while (true)
         {
+            var before = progress();
             try
             {
                 await work();
@@ -24,7 +26,8 @@ internal static class SnapshotRetries
             }
             catch (Exception fault) when (Transience.IsTransient(fault))
             {
-                firstFault ??= scope.Clock.GetTimestamp();
+                if (firstFault is null || progress() != before)
+                    firstFault = scope.Clock.GetTimestamp();
                 if (scope.Clock.GetElapsedTime(firstFault.Value) >= scope.Tempo.ToReal(Patience))
                     throw;
             }

@@ -19,6 +19,10 @@ internal sealed class SnapshotSet(ClusterScope scope, string backup, List<BoundC
     private readonly ConcurrentDictionary<BoundClaim, string?> _preparations = new();
     private readonly ConcurrentDictionary<BoundClaim, string> _refusals = new();
     private ILookup<Guid, BackupSnapshot>? _seen;
+    private int _progress;
+
+    /// <summary>Grows with each preparation, each accepted order, and each look at snapshots that are still under way.</summary>
+    public int Progress => _progress;
 
     private CancellationToken Token => scope.CancellationToken;
 
@@ -101,6 +105,7 @@ internal sealed class SnapshotSet(ClusterScope scope, string backup, List<BoundC
             if (current.TrueForAll(snapshot => snapshot.IsReady))
                 return claims.FindAll(claim => !SeenOf(claim).Any());
 
+            Interlocked.Increment(ref _progress);
             await Task.Delay(scope.Tempo.ToReal(Pause), scope.Clock, Token);
         }
     }
@@ -111,6 +116,7 @@ internal sealed class SnapshotSet(ClusterScope scope, string backup, List<BoundC
         {
             var problem = await user.PrepareAsync(scope, ofUser);
             ofUser.ForEach(claim => _preparations[claim] = problem);
+            Interlocked.Increment(ref _progress);
         }
 
         await Task.WhenAll(ofUser.Select(OrderAsync));
@@ -126,6 +132,7 @@ internal sealed class SnapshotSet(ClusterScope scope, string backup, List<BoundC
             await ChangeAsync(
                 VolumeBackup.Taking(claim),
                 () => scope.Cloud.BlockStorage.CreateSnapshotAsync(volume, name, Token));
+            Interlocked.Increment(ref _progress);
         }
         catch (ExoscaleException refusal)
         {

@@ -13,6 +13,9 @@ internal static class VolumeBackup
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(30);
 
+    /// <summary>For a step that saves etcd and then the volumes. A shorter attempt would end before the volumes' own time.</summary>
+    public static TimeSpan AttemptTimeout => 2 * Patience;
+
     public static Change Taking(BoundClaim claim) => Change.Of(Verbs.Take, Subjects.Snapshot, $"{claim}");
 
     /// <summary>
@@ -48,7 +51,7 @@ internal static class VolumeBackup
         var limited = new ClusterScope(scope.Context, scope.Plan, limit.Token);
         SnapshotSet? set = null;
         var isInUse = true;
-        var fault = await TryAsync(scope, () => SnapshotRetries.RunAsync(limited, async () =>
+        var fault = await TryAsync(scope, () => SnapshotRetries.RunAsync(limited, progress: () => set?.Progress ?? 0, async () =>
         {
             var api = await limited.AnyApiServerAsync();
             set ??= new(limited, id, await RetainAsync(limited, api));

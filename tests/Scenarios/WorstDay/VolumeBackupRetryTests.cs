@@ -6,6 +6,8 @@ namespace Masterplan.Scenarios.WorstDay;
 [Trait("Length", "long")]
 public sealed class VolumeBackupRetryTests
 {
+    private const int RetriesOfCloudClient = 4;
+
     [Fact]
     public async Task Each_request_of_a_backup_may_fail_once()
     {
@@ -57,6 +59,32 @@ public sealed class VolumeBackupRetryTests
         backup.ShouldExitWith(15).Summary["warnings"].ShouldContain("lacks the volume of claim");
         backup.Summary["next"].ShouldContain("The backup of etcd is complete");
         stage.Clock.GetElapsedTime(began).ShouldBeLessThan(TimeSpan.FromMinutes(5));
+    }
+
+    [Fact]
+    public async Task A_fault_after_progress_is_retried_like_the_first()
+    {
+        await using var stage = await VolumeBackupTests.WithDatabaseAsync();
+        var (listings, laterFaults, isOrdered) = (0, 0, false);
+        stage.Network.InTransit = async request =>
+        {
+            var path = request.RequestUri!.AbsolutePath;
+            isOrdered |= path.Contains("create-snapshot");
+            if (!path.EndsWith("/block-storage-snapshot", StringComparison.Ordinal))
+                return;
+
+            // The first listing is for pruning, whose faults do not count.
+            var isEarlyFault = ++listings > 1 && listings <= 2 + RetriesOfCloudClient;
+            var isLaterFault = isOrdered && laterFaults++ <= RetriesOfCloudClient;
+            if (isLaterFault)
+                await Task.Delay(TimeSpan.FromSeconds(30), stage.Clock, TestContext.Current.CancellationToken);
+            if (isEarlyFault || isLaterFault)
+                throw new IOException();
+        };
+
+        await stage.SucceedAsync("backup demo");
+
+        laterFaults.ShouldBeGreaterThan(RetriesOfCloudClient);
     }
 
     /// <summary>Requests to Kubernetes and to Exoscale, but not those of the command to its own host.</summary>

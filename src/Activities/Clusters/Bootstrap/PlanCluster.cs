@@ -16,6 +16,19 @@ namespace Masterplan.Activities.Lifecycle;
     DisplayName = "Plan cluster")]
 public sealed class PlanCluster : NamedClusterActivity, IPreviewed
 {
+    public PlanCluster() => AttemptTimeout = new(VolumeBackup.AttemptTimeout);
+
+    [Input(
+        Category = "Retry",
+        DisplayName = "Attempt timeout",
+        Description = "How long one attempt may take. It includes the backup before a new etcd version.",
+        DefaultValue = "01:00:00")]
+    public new Input<TimeSpan> AttemptTimeout
+    {
+        get => base.AttemptTimeout;
+        set => base.AttemptTimeout = value;
+    }
+
     [Input(DisplayName = "Spec", UIHint = InputUIHints.MultiLine,
         Description = "The spec as YAML. Empty keeps the current spec. A new cluster needs one, such as {}.")]
     public Input<string> Spec { get; set; } = new("");
