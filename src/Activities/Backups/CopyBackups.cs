@@ -2,7 +2,6 @@ using Masterplan.Activities.Backups;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
-using Masterplan.Exoscale;
 
 namespace Masterplan.Activities.Etcd.Backups;
 
@@ -64,14 +63,7 @@ public sealed class CopyBackups : ClusterActivity, IPreviewed
     private static async Task UpdateAsync(ClusterScope scope, EncryptedBucket bucket)
     {
         var (copies, token) = (scope.Service<BackupCopies>(), scope.CancellationToken);
-        try
-        {
-            await scope.SettleRecordsAsync();
-        }
-        catch (ExoscaleException)
-        {
-            // Backups must continue without the cloud. The bucket itself shows whether this host is behind.
-        }
+        await KeyCopy.SettleAsync(scope);
 
         var copied = await copies.AddAsync(bucket, scope.Cluster, token);
         scope.Context.JournalData["Copied"] = string.Join(", ", copied);

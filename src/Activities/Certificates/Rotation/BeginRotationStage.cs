@@ -1,7 +1,9 @@
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 
@@ -46,6 +48,8 @@ public sealed class BeginRotationStage : ClusterActivity, IPreviewed
     /// <summary>Safe to repeat, because the stage is stored afterwards.</summary>
     private static async Task PrepareAsync(ClusterScope scope, RotationStage stage, KeyRotation? rotation)
     {
+        if (stage > RotationStage.Issue && !await IsAfterLeakAsync(scope, rotation!))
+            await KeyCopy.DemandAsync(scope);
         if (scope.Preview is null)
             await scope.OnEachAsync(scope.Plan.AllNodes, node => CheckAsync(scope, node, isFirst: stage == RotationStage.Trust));
 
@@ -68,6 +72,10 @@ public sealed class BeginRotationStage : ClusterActivity, IPreviewed
                 break;
         }
     }
+
+    /// <summary>Stolen keys must go at once, whether or not the bucket answers.</summary>
+    private static async Task<bool> IsAfterLeakAsync(ClusterScope scope, KeyRotation rotation) =>
+        rotation.IsLeaked || await scope.Service<IClusterRuns>().HasInputAsync(scope.Run, "Leak", scope.CancellationToken);
 
     private static void ChangeEncryption(ClusterScope scope, Func<IReadOnlyList<EncryptionKey>, IReadOnlyList<EncryptionKey>> change) =>
         scope.Secrets.SaveEncryptionKeys(scope.Cluster, change(scope.Secrets.EncryptionKeys(scope.Cluster)));

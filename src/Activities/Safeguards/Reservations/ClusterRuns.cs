@@ -42,6 +42,9 @@ public interface IClusterRuns
     /// <summary>Also true of an unknown run, and on an engine that cannot describe its runs.</summary>
     internal Task<bool> IsOverAsync(string run, CancellationToken cancellationToken) => Task.FromResult(true);
 
+    /// <summary>Whether the run has a value for this input. False on an engine that cannot describe its runs.</summary>
+    internal Task<bool> HasInputAsync(string run, string input, CancellationToken cancellationToken) => Task.FromResult(false);
+
     /// <summary>Cancels a run that this interface has named.</summary>
     Task CancelAsync(string run, CancellationToken cancellationToken) => Task.CompletedTask;
 }

@@ -18,6 +18,9 @@ internal static class Causes
     [Description("another process holds a port of etcd")]
     public const string EtcdPortBusy = "etcd-port-busy";
 
+    [Description("a rotation keeps the old keys, because the bucket does not take the new ones")]
+    public const string KeysNotCopied = "keys-not-copied";
+
     [Description("the step may not stop a master while another master, etcd member or API server is down")]
     public const string MasterAway = "master-away";
 

@@ -103,6 +103,8 @@ internal sealed record Advice(string Text, params IReadOnlyList<Remedy> Ways)
     private const string Bucket = "Check that the bucket exists and answers, "
         + "and that this host has a key for it.";
 
+    public static readonly Advice KeysNotCopied = Bucket + " If it is gone for good, cancel this run, and change backup.bucket.";
+
     public static readonly Advice Drain = new(
         "If a PodDisruptionBudget refuses, add a replica or relax the budget. "
         + "If a webhook would lose its last backend, add a replica or exempt its namespace. "

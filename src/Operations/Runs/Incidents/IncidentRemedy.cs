@@ -120,6 +120,8 @@ internal static class IncidentRemedy
             return MissingNode;
         if (CauseOf(incident) == Causes.MissedStage)
             return RepeatRotation;
+        if (CauseOf(incident) == Causes.KeysNotCopied)
+            return KeysNotCopied;
         if (CauseOf(incident) == Causes.EtcdPortBusy)
             return BusyPort;
         if (CauseOf(incident) == Causes.ProgramMissing)

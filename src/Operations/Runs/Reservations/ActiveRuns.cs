@@ -111,6 +111,9 @@ internal sealed class ActiveRuns(
     public async Task<bool> IsOverAsync(string run, CancellationToken cancellationToken) =>
         await instances.FindAsync(run, cancellationToken) is not { FinishedAt: null };
 
+    public async Task<bool> HasInputAsync(string run, string input, CancellationToken cancellationToken) =>
+        await instances.FindAsync(run, cancellationToken) is { } found && RunDetail.Input(found, input) is not null;
+
     public async Task<bool> IsAnyUnderWayAsync(string cluster, CancellationToken cancellationToken)
     {
         var runs = await ListAsync(cluster, cancellationToken);

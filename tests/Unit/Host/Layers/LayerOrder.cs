@@ -42,8 +42,8 @@ internal static class LayerOrder
             Safeguards/Frames
             Cloud/Provisioning  Upgrades  Health/Repair  Safeguards/Gates
             Health
-            Safeguards/Approvals
-            Backups  Certificates/Rotation
+            Safeguards/Approvals  Certificates/Rotation
+            Backups
             Clusters/Plans  Kubernetes/Applications  Safeguards/Cleanup  Clusters/Apply  Nodes/Settings
             Safeguards/Interlocks  Nodes/Driver  Nodes/Reboots
             Nodes/Drains

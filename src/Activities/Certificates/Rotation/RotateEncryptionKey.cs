@@ -1,3 +1,4 @@
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
@@ -21,6 +22,9 @@ public sealed class RotateEncryptionKey : ClusterActivity, IPreviewed
     {
         if (DueStep(scope) is not { } step)
             return Progress.Skipped;
+
+        if (step == "retire")
+            await KeyCopy.DemandAsync(scope);
 
         var rotated = Rotate(scope.Secrets.EncryptionKeys(scope.Cluster), step);
         await scope.StoreAsync(RecordChanges.EncryptionKeys(step), () => scope.Secrets.SaveEncryptionKeys(scope.Cluster, rotated));
