@@ -9,8 +9,10 @@ internal static class UsersCommand
 {
     private static readonly Option<bool> AllClusters = CommonOptions.Of<bool>("--all-clusters", null, "Lift the limit.");
 
-    private static readonly Option<bool> RevokeKeys =
-        CommonOptions.Of<bool>("--revoke-keys", null, "Also remove the API keys that the user has created.");
+    private static readonly Option<string[]> KeepKey =
+        CommonOptions.Of<string[]>("--keep-key", "NAME", "Let this API key of the user stay valid; repeat it for more.");
+
+    private static readonly Option<bool> RevokeKeys = new("--revoke-keys") { Description = "It is the default.", Hidden = true };
 
     public static Command Users() => new Command("users", "The users who may log in: list, add, limit, password, remove.")
     {
@@ -20,9 +22,9 @@ internal static class UsersCommand
             .Asking(LimitAsync),
         new Command("password", "Set a user's password, read from standard input. Their sessions end.") { Name, CommonOptions.Server }
             .Asking(SetPasswordAsync),
-        new Command("remove", "Remove a user, and name the credentials that they hold. Their sessions end.")
+        new Command("remove", "Remove a user with their sessions and API keys, and name their other credentials.")
         {
-            Name, CommonOptions.Server, RevokeKeys,
+            Name, CommonOptions.Server, KeepKey, RevokeKeys,
         }.Changing(RemoveAsync),
         CommonOptions.Server,
     }.Asking(ListAsync);
@@ -76,20 +78,21 @@ internal static class UsersCommand
 
     private static async Task RemoveAsync(HostClient host, ParseResult parsed, CancellationToken token)
     {
-        var revokes = parsed.GetValue(RevokeKeys);
-        if (revokes)
-            await RequireLimitsAsync(host, token);
+        var user = Path("users", parsed);
+        var kept = parsed.GetValue(KeepKey) ?? [];
+        var held = await CredentialsAsync(host, user, token);
 
-        var left = await CredentialsAsync(host, Path("users", parsed), token);
-        await host.DeleteAsync(Path("users", parsed) + (revokes ? "?revokeKeys=true" : ""), token);
+        // A server of an earlier release keeps all keys unless it is asked to revoke them, so the report relies on what is left.
+        var query = kept.Select(key => $"keepKeys={Uri.EscapeDataString(key)}").DefaultIfEmpty("revokeKeys=true");
+        await host.DeleteAsync($"{user}?{string.Join('&', query)}", token);
+        var left = held.Keys.Count == 0 ? held : await CredentialsAsync(host, user, token);
+
         Say($"The user '{parsed.GetValue(Name)}' was removed.");
-        foreach (var key in left.Keys.Where(key => revokes || !key.IsExpired))
-        {
-            var fate = revokes ? "was revoked." : $"still works. `masterplan keys remove {CalledName.Quote(key.Name)}` revokes it.";
-            Say($"Their API key '{key.Name}' ({key.Role}) {fate}");
-        }
-
-        foreach (var warning in left.Warnings())
+        foreach (var key in held.Keys.ExceptBy(left.Keys.Select(key => key.Name), key => key.Name))
+            Say($"Their API key '{key.Name}' ({key.Role}) was revoked.");
+        foreach (var key in left.Keys.Where(key => !key.IsExpired))
+            Say($"Their API key '{key.Name}' ({key.Role}) still works. `masterplan keys remove {CalledName.Quote(key.Name)}` revokes it.");
+        foreach (var warning in held.Warnings())
             Say(warning);
     }
 

@@ -100,6 +100,13 @@ internal sealed partial class Accounts
             list => list with { Keys = [.. list.Keys.Where(key => !IsNamed(key.Name, name))] });
     }
 
+    private async Task RemoveKeysOfAsync(IEnumerable<UserAccount> leaving)
+    {
+        var names = leaving.Select(user => user.Name).ToList();
+        foreach (var key in List.Keys.Where(key => names.Contains(key.Creator, StringComparer.OrdinalIgnoreCase)))
+            await RemoveKeyAsync(key.Name);
+    }
+
     /// <summary>An earlier release may fetch the key from a bucket. It must not recognize one whose limit it would ignore.</summary>
     private static string PrefixOf(ApiKey key) => key switch
     {

@@ -83,6 +83,9 @@ internal sealed partial class Accounts(AccessStore store, ISecretStore secrets, 
     {
         if (string.IsNullOrWhiteSpace(name) || name.Any(char.IsControl) || (AccountNames.Imitates(name) && Find(name) is null))
             return null;
+        if (role is null && Find(name) is not { PasswordHash.Length: > 0 })
+            await RemoveKeysOfAsync(List.Users.Where(user => HasSubject(user, subject)));
+
         await store.ChangeAsync(list =>
         {
             var known = list.Users.FirstOrDefault(user => IsNamed(user.Name, name));
@@ -113,6 +116,9 @@ internal sealed partial class Accounts(AccessStore store, ISecretStore secrets, 
     /// <summary>Gives the provider's users the roles that their groups have now, and removes those without one.</summary>
     public async Task ApplyRolesAsync(IdentityProvider? provider)
     {
+        // A start without the provider's settings says nothing about the people, and must not cost their keys.
+        if (provider is not null)
+            await RemoveKeysOfAsync(List.Users.Where(user => Renewed(user) is null));
         if (List.Users.Any(user => Renewed(user) != user))
             await store.ChangeAsync(list => list with { Users = [.. list.Users.Select(Renewed).OfType<UserAccount>()] });
 

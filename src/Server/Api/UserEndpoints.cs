@@ -24,7 +24,7 @@ internal static class UserEndpoints
             .Audited(SetPassword).Does("Sets a user's password. Their sessions end.", 400, 404);
         admins.MapPost("/users/{name}/clusters", LimitAsync).Audited(Limit)
             .Does("Limits an operator to clusters, or lifts the limit.", 400, 404);
-        admins.MapDelete("/users/{name}", RemoveAsync).Audited(Remove).Does("Removes a user. Their sessions end.", 404);
+        admins.MapDelete("/users/{name}", RemoveAsync).Audited(Remove).Does("Removes a user. Their sessions and API keys end.", 400, 404);
         admins.MapGet("/groups", (Accounts accounts) => Results.Ok(accounts.List.Groups))
             .Answers<IReadOnlyList<LimitedGroup>>("The identity provider's groups of operators that are limited to clusters.");
         admins.MapPost("/groups/clusters", LimitGroupAsync).Audited("Limit a group")
@@ -61,23 +61,35 @@ internal static class UserEndpoints
 
     /// <summary>The keys of a person who was removed earlier, or who has only used tokens, can be revoked too.</summary>
     public static async Task<IResult> RemoveAsync(
-        string name, [Description("true also removes the API keys that the user has created.")] bool? revokeKeys, HttpContext context)
+        string name,
+        [Description("An API key of the user that stays valid. Repeat it for more.")] string[]? keepKeys,
+        [Description("true is the default. false is refused, unless keepKeys names all of the user's keys.")] bool? revokeKeys,
+        HttpContext context)
     {
         var accounts = context.RequestServices.GetRequiredService<Accounts>();
-        var keys = await KeyEndpoints.OfPersonAsync(name, context.RequestServices);
-        var revokesKeys = revokeKeys == true && keys.Count > 0;
-        if (accounts.Find(name) is null && !revokesKeys)
+        var keys = (await KeyEndpoints.OfPersonAsync(name, context.RequestServices)).ConvertAll(key => key.Name);
+        var revoked = keys.Except(keepKeys ?? [], StringComparer.OrdinalIgnoreCase).ToList();
+        if (accounts.Find(name) is null && keys.Count == 0)
             return DoneOrUnknown(isDone: false, "user", name);
 
-        foreach (var key in revokeKeys == true ? keys : [])
-            await accounts.RemoveKeyAsync(key.Name);
-        if (keys.Count > 0)
-        {
-            var names = string.Join(", ", keys.Select(key => key.Name));
-            AuditTrail.Describe($"{Remove}: {name}; {(revokeKeys == true ? "revoked" : "kept")} their keys {names}");
-        }
+        var subject = $"The removal of '{name}'";
+        var theirKeys = $"Their keys are: {string.Join(", ", keys.DefaultIfEmpty("none"))}.";
+        if (keepKeys?.Except(keys, StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } unknown)
+            throw new ConfigurationException(subject, "keepKeys", $"The user has no API key '{unknown}'. {theirKeys}");
+        if (revokeKeys == false && revoked.Count > 0)
+            throw new ConfigurationException(subject, "revokeKeys", $"Name each key that stays in keepKeys. {theirKeys}");
 
-        return DoneOrUnknown(await accounts.RemoveUserAsync(name) || revokesKeys, "user", name);
+        // The keys go first, so that a crash leaves no key without its user.
+        foreach (var key in revoked)
+            await accounts.RemoveKeyAsync(key);
+        await accounts.RemoveUserAsync(name);
+
+        AuditTrail.Describe($"{Remove}: {name}");
+        if (revoked.Count > 0)
+            AuditTrail.Describe($"revoked their keys {string.Join(", ", revoked)}");
+        if (revoked.Count < keys.Count)
+            AuditTrail.Describe($"kept their keys {string.Join(", ", keys.Except(revoked))}");
+        return Results.NoContent();
     }
 
     /// <summary>The holder is a person, or an API key by its name in the audit log.</summary>

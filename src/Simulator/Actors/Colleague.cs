@@ -32,7 +32,7 @@ internal sealed class Colleague(Scene scene)
 
     public async Task LeaveAsync()
     {
-        await scene.Terminal.TypeAsync($"users remove {Name} --revoke-keys");
+        await scene.Terminal.TypeAsync($"users remove {Name}");
         var typed = await scene.Terminal.TypeWithKeyAsync("approvals", _key);
         if (typed.ExitCode == ExitCodes.Success)
             scene.Break(Promise.Rights, "The key of a person who has left still works.");

@@ -91,7 +91,7 @@ public sealed class TeamTests
 
     [Fact]
     [Trait("Length", "long")]
-    public async Task The_removal_of_a_user_names_their_keys_and_kubeconfigs_and_revokes_the_keys_if_asked()
+    public async Task The_removal_of_a_user_names_their_keys_and_kubeconfigs_and_revokes_the_keys_that_are_not_kept()
     {
         await using var stage = new Stage();
         await stage.BootstrapAsync();
@@ -100,8 +100,8 @@ public sealed class TeamTests
         var bob = remote with { Key = await KeyOfUserAsync(stage, remote, "bob") };
         (await ada.RunAsync("kubeconfig", "demo", "--days", "30")).ShouldSucceed();
 
-        var ofAda = (await stage.RunAsync("users", "remove", "ada", "--revoke-keys")).ShouldSucceed().Errors;
-        var ofBob = (await stage.RunAsync("users", "remove", "bob")).ShouldSucceed().Errors;
+        var ofAda = (await stage.RunAsync("users", "remove", "ada")).ShouldSucceed().Errors;
+        var ofBob = (await stage.RunAsync("users", "remove", "bob", "--keep-key", "of-bob")).ShouldSucceed().Errors;
 
         ofAda.ShouldContain("'of-ada' (Admin) was revoked");
         ofAda.ShouldContain($"for cluster 'demo' may be valid until {stage.Clock.GetUtcNow().AddDays(30):yyyy-MM-dd}");

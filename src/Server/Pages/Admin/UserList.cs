@@ -7,6 +7,9 @@ namespace Masterplan.Server.Pages.Admin;
 
 internal sealed class UserList : AdminList
 {
+    /// <summary>Begins the name of the switch for each key.</summary>
+    private const string Keep = "keep.";
+
     public static FormField Role { get; } = new("role", "Role", FieldKind.Choice) { Options = Enum.GetNames<AccessRole>() };
 
     public static FormField Clusters { get; } =
@@ -30,8 +33,7 @@ internal sealed class UserList : AdminList
         new("Limit", UserEndpoints.Limit, AskForLimitAsync,
             (name, form, context) => UserEndpoints.LimitAsync(name, new(Items(form[Clusters.Name])), context)),
         new("Set password", UserEndpoints.SetPassword, AdminAction.Asking("The user's sessions end.", Password), SetPasswordAsync),
-        new(AdminAction.Removal, UserEndpoints.Remove, AskBeforeRemovalAsync,
-            (name, form, context) => UserEndpoints.RemoveAsync(name, form["revokeKeys"] == "true", context)),
+        new(AdminAction.Removal, UserEndpoints.Remove, AskBeforeRemovalAsync, RemoveAsync),
     ];
 
     public static AccessRole RoleOf(FormValues form) => Enum.TryParse<AccessRole>(form[Role.Name], out var role)
@@ -61,11 +63,13 @@ internal sealed class UserList : AdminList
     private static async Task<AdminQuestion> AskBeforeRemovalAsync(string name, HttpContext context)
     {
         var left = await UserEndpoints.CredentialsAsync(name, context);
-        List<string> sentences = ["The user's sessions end at once.", .. left.Warnings()];
-        if (left.Keys.Count == 0)
-            return new(sentences, []);
+        var switches = left.Keys.Select(key => new FormField(Keep + key.Name, $"Keep their API key '{key.Name}'", FieldKind.Check));
+        return new(["The user's sessions and API keys end at once.", .. left.Warnings()], [.. switches]);
+    }
 
-        var keys = string.Join(", ", left.Keys.Select(key => key.Name));
-        return new(sentences, [new("revokeKeys", $"Also revoke their API keys: {keys}", FieldKind.Check) { Value = "true" }]);
+    private static Task<IResult> RemoveAsync(string name, FormValues form, HttpContext context)
+    {
+        var kept = form.Names.Where(field => field.StartsWith(Keep, StringComparison.Ordinal) && form[field] == "true");
+        return UserEndpoints.RemoveAsync(name, [.. kept.Select(field => field[Keep.Length..])], revokeKeys: null, context);
     }
 }
