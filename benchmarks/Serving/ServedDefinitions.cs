@@ -8,7 +8,7 @@ internal static class ServedDefinitions
     /// <summary>Three steps: a request comes, a variable is set to what it brings, the answer is that variable.</summary>
     public static JsonObject Echo(string id, string path)
     {
-        var endpoint = Activity("Elsa.HttpEndpoint", "in", ("path", Input("Literal", path)), ("supportedMethods", Input("Object", """["POST"]""")));
+        var endpoint = Activity("Elsa.HttpEndpoint", "in", ("path", Input("Literal", path)), ("authorize", Input("Literal", "false")), ("supportedMethods", Input("Object", """["POST"]""")));
         endpoint["customProperties"] = new JsonObject { ["canStartWorkflow"] = true };
         return Definition(
             id,
@@ -20,7 +20,7 @@ internal static class ServedDefinitions
     /// <summary>A request starts it, and an event ends it.</summary>
     public static JsonObject Awaited(string id, string path, string end)
     {
-        var endpoint = Activity("Elsa.HttpEndpoint", "in", ("path", Input("Literal", path)), ("supportedMethods", Input("Object", """["POST"]""")));
+        var endpoint = Activity("Elsa.HttpEndpoint", "in", ("path", Input("Literal", path)), ("authorize", Input("Literal", "false")), ("supportedMethods", Input("Object", """["POST"]""")));
         endpoint["customProperties"] = new JsonObject { ["canStartWorkflow"] = true };
         return Definition(id, endpoint, Activity("Elsa.Event", "wait", ("eventName", Input("Literal", end))));
     }

@@ -13,6 +13,10 @@ internal sealed record Caller(string Name, string? Person, IReadOnlyList<string>
 {
     private static readonly AsyncLocal<Holder> OfRequest = new();
 
+    /// <summary>The workflow whose open endpoint has caused the run. Anybody could have sent that request.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? OpenEndpoint { get; init; }
+
     /// <summary>Null outside a request, and in a request without a login.</summary>
     public static Caller? Current => OfRequest.Value?.Caller;
 

@@ -3,6 +3,7 @@ using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Runs;
 using Masterplan.Operations.Runs.Reservations;
 using Masterplan.Operations.Setup;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Runs;
@@ -60,6 +61,9 @@ internal sealed class RunStarting(
 
     private async Task<Receipt> CheckAndStartAsync(Requester requester, RunRequest request, CancellationToken token)
     {
+        if (requester is Requester.Sender { Endpoint.Authorize: false })
+            request = request with { Start = OpenEndpoints.Mark(request.Start) };
+
         var clusters = await access.RequireStartAsync(requester, request.Start, token);
         if (request.Rejoins && await checks.FindSameAsync(request.Start, token) is { } same)
             return new([same], request.Cluster) { IsRejoined = true };
@@ -96,7 +100,7 @@ internal sealed class RunStarting(
         // Each run has its own key, so that a repetition after a crash starts only the missing ones.
         var runs = new List<string>();
         for (var index = 0; index < count; index++)
-            runs.Add(await runtime.StartAsync(start with { IdempotencyKey = $"{key.Name} {index}" }, token));
+            runs.Add(await runtime.StartAsync(start with { IdempotencyKey = RequestKey.OfOneAmongMany(key.Name, index) }, token));
         return runs;
     }
 

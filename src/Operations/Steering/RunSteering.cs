@@ -4,6 +4,7 @@ using Masterplan.Operations.Access;
 using Masterplan.Operations.Approvals;
 using Masterplan.Operations.Runs;
 using Masterplan.Operations.Runs.Reservations;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Activities;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Authoring;
@@ -145,6 +146,8 @@ internal sealed class RunSteering(
     });
 
     string? IRunRights.StarterOf(WorkflowExecutionContext run) => usersRuns.RightsOf(run)?.ToJson();
+
+    void IRunRights.AdmitStep(ActivityExecutionContext step) => OpenEndpoints.Admit(step);
 
     /// <summary>A run's event continues only the runs that its starter could continue with a request.</summary>
     async Task<EventAudience> IRunRights.AdmitEventAsync(WorkflowExecutionContext run, string eventName, string? correlationId)

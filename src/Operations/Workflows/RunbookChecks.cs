@@ -2,7 +2,6 @@ using System.Text.RegularExpressions;
 using Masterplan.Activities.Runbooks;
 using Masterplan.Activities.Specs;
 using Masterplan.Operations.Catalog;
-using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Operations.Workflows;
@@ -16,14 +15,13 @@ internal sealed partial class RunbookChecks(JsonObject document, JsonObject step
         JsonObject document, IReadOnlyDictionary<string, ActivityDescriptor> kinds)
     {
         var steps = DefinitionNodes.All(document["root"]).ToList();
-        var isOpen = steps.Where(DefinitionNodes.IsTrigger).Any(IsOpenEndpoint);
         var lists = steps.Prepend(document).Select(scope => scope["variables"]).Append(document["outputs"]);
         var declared = lists.SelectMany(list => TextsOf(list, "id").Concat(TextsOf(list, "name"))).ToHashSet();
         return
             from step in steps
             let kind = kinds.GetValueOrDefault($"{step["id"]}")
             where kind is not null && Covers(kind.ClrType)
-            from reason in new RunbookChecks(document, step, kind).Faults(isOpen, declared)
+            from reason in new RunbookChecks(document, step, kind).Faults(declared)
             select (step, reason);
     }
 
@@ -39,9 +37,6 @@ internal sealed partial class RunbookChecks(JsonObject document, JsonObject step
     public static IEnumerable<string> TextsOf(JsonNode? list, string field) =>
         (list as JsonArray ?? []).OfType<JsonObject>().Select(item => $"{item[field]}");
 
-    private static bool IsOpenEndpoint(JsonObject step) =>
-        $"{step["type"]}" == HttpEndpoint.TypeName && TriggerWarnings.IsOpen(step["authorize"]);
-
     public static bool NeedsLock(JsonObject step) => $"{step["type"]}" switch
     {
         "Masterplan.RunOperation" => Operation.Find(WrittenText(step["operation"]) ?? "") is not { Disrupts: false },
@@ -52,11 +47,8 @@ internal sealed partial class RunbookChecks(JsonObject document, JsonObject step
     [GeneratedRegex("""\\.|"(\\.|[^"\\\n])*"|'[^'\n]*'""")]
     public static partial Regex Quoted();
 
-    private IEnumerable<string> Faults(bool isOpen, HashSet<string> declared)
+    private IEnumerable<string> Faults(HashSet<string> declared)
     {
-        if (isOpen)
-            yield return "Anybody could start this step. Switch on 'Authorize' in the HTTP endpoint.";
-
         var ofKind = kind.Name switch
         {
             nameof(ForEachNode) => OfBody("node").Concat(OfLoop()).Concat(ReadingChecks.Of(step)),

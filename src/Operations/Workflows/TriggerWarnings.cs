@@ -1,5 +1,4 @@
 using Masterplan.Operations.Catalog;
-using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Operations.Workflows;
@@ -28,11 +27,6 @@ internal static class TriggerWarnings
         "Elsa.Cron" or "Elsa.Timer" or "Elsa.StartAt" =>
             "Choose the cluster in each step, or schedule the workflow in a cluster's spec instead.",
         "Elsa.Event" => "Choose the cluster in each step.",
-        HttpEndpoint.TypeName when IsOpen(trigger["authorize"]) =>
-            "An open endpoint takes no inputs. Switch on 'Authorize', or choose the cluster in each step.",
         _ => null,
     };
-
-    public static bool IsOpen(JsonNode? authorize) =>
-        authorize is null || DefinitionNodes.Literal(authorize) is "false" or "False";
 }

@@ -7,6 +7,9 @@ namespace Masterplan.Runtime.Activities;
 [Activity("Elsa", "Primitives", "Wait for an event to be published.", Kind = ActivityKind.Trigger)]
 public sealed class Event : Activity<object?>, ITrigger
 {
+    /// <summary>Every run that an event has started has this input.</summary>
+    public const string PayloadKey = EventStimulus.InputKey;
+
     public Input<string> EventName { get; set; } = default!;
 
     IEnumerable<object> ITrigger.GetTriggerPayloads(ActivityExecutionContext context) =>

@@ -18,7 +18,11 @@ public enum FlowJoinMode
 [Activity("Elsa", "Branching", "Merge multiple branches into a single branch of execution.", DisplayName = "Join (flow)")]
 public sealed class FlowJoin : CodeActivity, IRoutes
 {
-    [Input(UIHint = InputUIHints.DropDown, DefaultValue = FlowJoinMode.WaitAny)]
+    [Input(
+        Description = "The designer gives a new join WaitAllActive. WaitAny cancels the slower branches. "
+            + "Publishing requires a mode if the branches may change a cluster.",
+        UIHint = InputUIHints.DropDown,
+        DefaultValue = FlowJoinMode.WaitAny)]
     public Input<FlowJoinMode> Mode { get; set; } = new(FlowJoinMode.WaitAny);
 }
 

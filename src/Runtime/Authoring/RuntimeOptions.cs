@@ -66,6 +66,9 @@ public sealed record RuntimeOptions
     /// <summary>The same for faults that only the JSON shows.</summary>
     public DocumentCheck? DocumentCheck { get; init; }
 
+    /// <summary>Further reasons against publishing, which may depend on the workflows that a document calls.</summary>
+    public IReadOnlyList<CallCheck> CallChecks { get; init; } = [];
+
     /// <summary>The cause of a failed step's incident. Null keeps the cause that its fault carries.</summary>
     public Func<ActivityExecutionContext, Exception, string?> CauseOf { get; init; } = (_, _) => null;
 
@@ -103,6 +106,12 @@ public delegate IReadOnlyDictionary<string, string> InheritedInput(
 /// <summary>Returns the faults of a document's steps. It gets the type of each step, by the step's id.</summary>
 public delegate IEnumerable<(JsonObject Step, string Reason)> DocumentCheck(
     JsonObject document, IReadOnlyDictionary<string, ActivityDescriptor> kinds);
+
+/// <summary>Returns the faults of a document's steps.</summary>
+public delegate IEnumerable<(JsonObject Step, string Reason)> CallCheck(JsonObject document, CalledWorkflow called);
+
+/// <summary>The document of the workflow that a step embeds or calls. Null if there is none, or its ID is computed.</summary>
+public delegate JsonObject? CalledWorkflow(JsonObject step);
 
 /// <summary>Returns why a step cannot work, or null. It gets the step's display name, and the names of the workflow's inputs.</summary>
 public delegate string? StepCheck(Activity step, string name, IEnumerable<string> inputs);

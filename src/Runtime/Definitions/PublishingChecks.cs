@@ -7,8 +7,9 @@ namespace Masterplan.Runtime.Definitions;
 /// <summary>Faults that prevent publishing. Unlike those of the reader, they never keep a stored version from opening or running.</summary>
 internal static class PublishingChecks
 {
-    public static List<DefinitionFault> Faults(JsonObject document, WorkflowGraph graph, RuntimeOptions options)
+    public static List<DefinitionFault> Faults(JsonObject document, WorkflowGraph graph, DefinitionReader reader)
     {
+        var options = reader.Options;
         var drawing = new WorkflowDrawing(document);
         var faults = AmbiguousDurations.In(drawing).ToList();
         faults.AddRange(new UnknownVariables(drawing).Faults);
@@ -16,6 +17,10 @@ internal static class PublishingChecks
         var kinds = graph.OwnNodes.DistinctBy(node => node.Activity.Id).ToDictionary(node => node.Activity.Id, node => node.Descriptor);
         faults.AddRange(
             from fault in options.DocumentCheck?.Invoke(document, kinds) ?? []
+            select new DefinitionFault(ActivityPath.Of(fault.Step), fault.Reason));
+        faults.AddRange(
+            from callCheck in options.CallChecks
+            from fault in callCheck(document, reader.Workflows.FindCalled)
             select new DefinitionFault(ActivityPath.Of(fault.Step), fault.Reason));
         faults.AddRange(
             from step in graph.OwnNodes.Select(node => node.Activity).OfType<IChecksPublishing>()

@@ -13,6 +13,9 @@ internal sealed class WorkflowActivities(RuntimeStore store, DefinitionChanges c
     /// <summary>Versions that are about to be published. They hide those in the store.</summary>
     private IReadOnlyList<(JsonObject Document, ActivityDescriptor Descriptor)> Staged { get; init; } = [];
 
+    /// <summary>The same, with those that cannot be embedded.</summary>
+    private IReadOnlyList<JsonObject> AllStaged { get; init; } = [];
+
     public IReadOnlyCollection<ActivityDescriptor> Descriptors => [.. ByType().Values];
 
     public ActivityDescriptor? Find(string typeName) =>
@@ -23,7 +26,7 @@ internal sealed class WorkflowActivities(RuntimeStore store, DefinitionChanges c
     {
         var usable = staged.Where(one => WorkflowActivityDescriptor.IsUsable(one) && one["root"] is not null);
         var described = usable.Select(document => (document, WorkflowActivityDescriptor.Of(document)));
-        return new(store, changes) { Staged = [.. described] };
+        return new(store, changes) { Staged = [.. described], AllStaged = [.. staged] };
     }
 
     /// <summary>Finds the version that the activity names, or else the published one. If its ids are unknown, its type decides.</summary>
@@ -51,6 +54,25 @@ internal sealed class WorkflowActivities(RuntimeStore store, DefinitionChanges c
             return null;
         var document = DefinitionReader.Parse(row.Json, row.DefinitionId);
         return WorkflowActivityDescriptor.IsUsable(document) ? (document, WorkflowActivityDescriptor.Of(document)) : null;
+    }
+
+    /// <summary>See <see cref="CalledWorkflow"/>.</summary>
+    public JsonObject? FindCalled(JsonObject step)
+    {
+        if (step["workflowDefinitionId"] is not JsonObject input)
+            return Resolve(step)?.Document;
+
+        var expression = input["expression"];
+        if (References.Text(StepTree.Member(expression, "type")) != "Literal")
+            return null;
+
+        var id = References.Text(StepTree.Member(expression, "value"));
+        if (AllStaged.FirstOrDefault(document => References.Text(document["definitionId"]) == id) is { } staged)
+            return staged;
+
+        using var context = store.Read();
+        var row = context.Definitions.AsNoTracking().FirstOrDefault(candidate => candidate.DefinitionId == id && candidate.IsPublished);
+        return row is null ? null : DefinitionReader.Parse(row.Json, row.DefinitionId);
     }
 
     /// <summary>Adds the current version to embedded workflows that name none.</summary>

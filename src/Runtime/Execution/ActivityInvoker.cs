@@ -27,6 +27,8 @@ internal sealed class ActivityInvoker(WorkflowExecutionContext workflow, StoreEn
         {
             var owner = context.ParentActivityExecutionContext;
             owner?.Activity.OnChildStarting(owner, context);
+            if (RunStarter.Of(workflow) is not null)
+                context.GetService<IRunRights>()?.AdmitStep(context);
             InputEvaluation.DeclareVariables(context);
             InputEvaluation.Evaluate(context);
             await (StandIn ?? context.Activity.InvokeAsync)(context);

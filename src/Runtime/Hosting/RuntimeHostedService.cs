@@ -10,7 +10,7 @@ namespace Masterplan.Runtime.Hosting;
 
 internal sealed class RuntimeHostedService(
     RuntimeStore store, RunQueue queue, InstanceRunner runner, DueTimer timer, WorkWatch watch, HostLease lease,
-    PublicationBackfill backfill, HostMeter meter, StoreAvailability availability, RuntimeOptions options,
+    PublicationBackfill backfill, EndpointClosing closing, HostMeter meter, StoreAvailability availability, RuntimeOptions options,
     HttpSender sender, TimeProvider time) : IHostedService, IDisposable
 {
     private readonly CancellationTokenSource _stopping = new();
@@ -28,6 +28,7 @@ internal sealed class RuntimeHostedService(
         }
 
         await backfill.RunAsync(cancellationToken);
+        await closing.RunAsync(cancellationToken);
         for (var i = 0; i < options.MaxConcurrency; i++)
             _workers.Add(Task.Run(WorkAsync, CancellationToken.None));
         await timer.StartAsync();

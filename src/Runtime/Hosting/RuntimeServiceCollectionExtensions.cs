@@ -74,6 +74,7 @@ public static class RuntimeServiceCollectionExtensions
         services.AddSingleton<TriggerNotifications>();
         services.AddSingleton<TriggerIndexer>();
         services.AddSingleton<PublicationBackfill>();
+        services.AddSingleton<EndpointClosing>();
         services.AddSingleton<WorkWatch>();
         services.AddSingleton<HostLease>();
         services.AddSingleton<HostMeter>();

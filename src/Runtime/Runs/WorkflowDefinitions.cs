@@ -165,13 +165,13 @@ internal sealed partial class WorkflowDefinitions(
     private List<DefinitionFault> PublishingFaults(JsonObject document)
     {
         var (graph, faults) = reader.TryRead(document);
-        return Located(graph is null ? faults : PublishingChecks.Faults(document, graph, options), document);
+        return Located(graph is null ? faults : PublishingChecks.Faults(document, graph, reader), document);
     }
 
     private WorkflowGraph ReadForPublishing(JsonObject document, DefinitionReader? staged = null)
     {
         var graph = (staged ?? reader).Read(document);
-        if (PublishingChecks.Faults(document, graph, options) is { Count: > 0 } faults)
+        if (PublishingChecks.Faults(document, graph, staged ?? reader) is { Count: > 0 } faults)
             throw new DefinitionException(IdOf(document), faults);
         return graph;
     }

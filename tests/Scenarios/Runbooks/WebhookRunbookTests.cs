@@ -52,9 +52,9 @@ public sealed class WebhookRunbookTests
         await using var stage = new Stage();
         await stage.BootstrapAsync();
         await Runbook.PublishAsync(stage, Runbook.Step("RunCommand", new { cluster = "demo", node = "worker-1", command = "true" }));
-        var endpoint = Runbook.Step("Elsa.HttpEndpoint", new { path = "open" });
+        var endpoint = Runbook.Step("Elsa.HttpEndpoint", new { path = "open", authorize = false });
         endpoint["customProperties"] = new JsonObject { ["canStartWorkflow"] = true };
-        var call = Runbook.Step("Elsa.ExecuteWorkflow", new { workflowDefinitionId = "mine", waitForCompletion = true });
+        var call = Runbook.Step("Elsa.ExecuteWorkflow", new { workflowDefinitionId = "='mine'", waitForCompletion = true });
         await Runbook.ImportAsync(stage, $$"""
             {"definitionId": "open", "root": {"id": "All", "type": "Elsa.Sequence", "activities": [{{endpoint}}, {{call}}]} }
             """);

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Meetings;
 using static Masterplan.Scenarios.Scheduling.Flows;
@@ -19,6 +20,39 @@ public sealed class FreezeTests
     [InlineData("RunOperation")]
     [InlineData("ForEachNode")]
     public Task Other_disruptions_wait_too(string type) => ShouldWaitAsync(type);
+
+    public static MatrixTheoryData<string, string> Calls { get; } = new(
+        ["DrainNode", "CordonNode", "RebootNode", "AcquireDisruptionLock", "RunOperation", "ForEachNode", "Elsa.ExecuteWorkflow"],
+        ["Elsa.HttpEndpoint", "Elsa.Event"]);
+
+    [Theory]
+    [Trait("Length", "long")]
+    [MemberData(nameof(Calls))]
+    public async Task A_run_of_an_endpoint_or_an_event_waits_too(string type, string trigger)
+    {
+        await using var stage = await FrozenAsync();
+        await stage.ImportAsync(Runbooks.Runbook.Definition([Runbooks.Runbook.Step("DrainNode", new { cluster = "demo", node = "worker-1" })]));
+        await stage.PublishChoreAsync(Trigger(trigger), Disruption(type));
+
+        await CallAsync(stage, trigger);
+
+        await ShouldWaitForTheNextDayAsync(stage);
+    }
+
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData("Elsa.HttpEndpoint")]
+    [InlineData("Elsa.Event")]
+    public async Task A_called_workflow_that_says_so_ignores_the_freeze(string trigger)
+    {
+        await using var stage = await FrozenAsync();
+        await stage.PublishChoreAsync(Trigger(trigger), Step("IgnoreFreeze"), Disruption("CordonNode"));
+
+        await CallAsync(stage, trigger);
+
+        await stage.ServeForAsync(minutes: 1);
+        (await stage.StatusOfAsync((await stage.RunsOfAsync()).Single().Id)).ShouldBe("succeeded");
+    }
 
     [Fact]
     [Trait("Length", "long")]
@@ -66,17 +100,49 @@ public sealed class FreezeTests
     private static async Task ShouldWaitAsync(string type)
     {
         await using var stage = await FrozenAsync();
+        await stage.PublishChoreAsync(Cron(OnMonday), Disruption(type));
+
+        stage.SkipTo(13);
+
+        await ShouldWaitForTheNextDayAsync(stage);
+    }
+
+    private static JsonObject Disruption(string type)
+    {
         var (cluster, deadline) = ("demo", "00:01:00");
         var (operation, inputs) = ("worker-remove", new { nodes = "worker-2" });
-        await stage.PublishChoreAsync(Cron(OnMonday), type switch
+        return type switch
         {
             "AcquireDisruptionLock" => Step(type, new { cluster, deadline, purpose = "chores" }),
             "ForEachNode" => Step(type, new { cluster, drain = false }),
             "RunOperation" => Step(type, new { cluster, operation, inputs }),
+            "Elsa.ExecuteWorkflow" => Step(type, new { workflowDefinitionId = "mine", waitForCompletion = true }),
             _ => Step(type, new { cluster, deadline, node = "worker-1" }),
-        });
+        };
+    }
 
-        stage.SkipTo(13);
+    private static JsonObject Trigger(string type)
+    {
+        var step = type == "Elsa.Event" ? Step(type, new { eventName = "alarm" }) : Step(type, new { path = "alarm", authorize = true });
+        step["customProperties"] = new JsonObject { ["canStartWorkflow"] = true };
+        return step;
+    }
+
+    private static async Task CallAsync(Stage stage, string trigger)
+    {
+        var key = await stage.KeyAsync();
+        using var host = await ServingHost.StartAsync(stage, "1", Token);
+        host.Use(key);
+        using var answer = trigger == "Elsa.Event"
+            ? await host.Http.PostAsync("/elsa/api/events/alarm/trigger", null, Token)
+            : await host.Http.GetAsync("/workflows/alarm?cluster=demo", Token);
+        answer.IsSuccessStatusCode.ShouldBeTrue(await answer.Content.ReadAsStringAsync(Token));
+        host.Stop();
+        (await host.EndAsync()).ShouldSucceed();
+    }
+
+    private static async Task ShouldWaitForTheNextDayAsync(Stage stage)
+    {
         await stage.ServeForAsync(minutes: 2);
         var run = (await stage.RunsOfAsync()).ShouldHaveSingleItem();
         (run.FinishedAt, run.IncidentCount).ShouldBe((null, 0));

@@ -69,8 +69,9 @@ public sealed class LossApprovalTests
         await stage.PublishChoreAsync(endpoint, Flows.Step("Elsa.DispatchWorkflow", call));
         var remote = await stage.ServeAsync(Flows.Token);
         using var http = stage.Http(new(remote.Address));
+        http.DefaultRequestHeaders.Authorization = new("Bearer", remote.Key);
 
-        await http.GetStringAsync("workflows/alarm", Flows.Token);
+        await http.GetStringAsync("workflows/alarm?cluster=demo", Flows.Token);
         var (_, _, run) = await QuestionAsync(remote);
         stage.Pass(TimeSpan.FromDays(1));
 

@@ -9,9 +9,6 @@ internal interface IUsersRuns
     /// <summary>The suspended and paused runs of users that have worked on this cluster, and on no other.</summary>
     Task<IReadOnlyList<string>> HaltedOnAsync(string cluster, CancellationToken cancellationToken);
 
-    /// <summary>Throws for a general step in a run that an endpoint without authorization has started.</summary>
-    Task AdmitAsync(string instance, Type step, CancellationToken cancellationToken);
-
     /// <summary>Why the run may not work on this cluster. Null if its starter may change it.</summary>
     string? RefusalOf(ActivityExecutionContext step, Func<string> cluster);
 
@@ -21,6 +18,6 @@ internal interface IUsersRuns
     /// <summary>No start has checked the input of a child.</summary>
     Task<bool> IsChildAsync(string instance, CancellationToken cancellationToken);
 
-    /// <summary>Whether a schedule or a finding started it, and its workflow makes no exception.</summary>
+    /// <summary>Whether a schedule, a finding, an endpoint or an event started it, and its workflow makes no exception.</summary>
     Task<bool> ObeysFreezesAsync(string instance, CancellationToken cancellationToken);
 }

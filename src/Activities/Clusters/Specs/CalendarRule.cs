@@ -19,7 +19,7 @@ internal sealed record CalendarRule(string Work, bool NeedsWindow, bool WaitsInF
         new("an upgrade continues after its soak", NeedsWindow: false, WaitsInFreeze: true);
 
     public static CalendarRule Schedule { get; } =
-        new("your scheduled workflow disrupts a node", NeedsWindow: false, WaitsInFreeze: true);
+        new("your unattended workflow disrupts a node", NeedsWindow: false, WaitsInFreeze: true);
 
     public static CalendarRule ScaleDown { get; } =
         new("cluster-autoscaler removes workers", NeedsWindow: false, WaitsInFreeze: true);

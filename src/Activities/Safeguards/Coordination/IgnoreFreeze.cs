@@ -5,7 +5,7 @@ using Masterplan.Runtime.Authoring.Verdicts;
 namespace Masterplan.Activities.Records.Claims;
 
 [Activity("Masterplan", "Actions",
-    "Lets the following steps of a scheduled run disrupt nodes in a freeze. Without it, they wait.",
+    "Lets the following steps disrupt nodes in a freeze. Without it, they wait if a schedule, an endpoint or an event started the run.",
     DisplayName = "Ignore freeze")]
 [FlowNode(StepVerdict.Done, IMayFail.Port)]
 public sealed class IgnoreFreeze : DurableActivity, IUnplanned, IMayFail

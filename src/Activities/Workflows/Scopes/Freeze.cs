@@ -5,7 +5,7 @@ using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Scopes;
 
-/// <summary>Keeps the scheduled runs of users' workflows from beginning a disruption in a freeze.</summary>
+/// <summary>Keeps the unattended runs of users' workflows from beginning a disruption in a freeze.</summary>
 internal static class Freeze
 {
     private const string WaitsProperty = "WaitsInFreeze";
@@ -38,7 +38,7 @@ internal static class Freeze
             if (!begun.Exists(name => node is null || name == node))
             {
                 await YieldLockAsync(scope, isAtNode: begun.Count > 0);
-                throw Hold(scope.Context, "This scheduled run waits for the end of the freeze");
+                throw Hold(scope.Context, "This unattended run waits for the end of the freeze");
             }
         }
 

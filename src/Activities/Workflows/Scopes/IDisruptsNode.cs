@@ -1,4 +1,4 @@
 namespace Masterplan.Activities.Scopes;
 
-/// <summary>A step that takes its node out of service. A scheduled run begins none in a freeze.</summary>
+/// <summary>A step that takes its node out of service. An unattended run begins none in a freeze.</summary>
 internal interface IDisruptsNode;

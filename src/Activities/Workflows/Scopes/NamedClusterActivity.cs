@@ -52,7 +52,6 @@ public abstract class NamedClusterActivity : DurableActivity
         if (runs is null)
             return scope;
 
-        await runs.AdmitAsync(context.WorkflowExecutionContext.Id, GetType(), cancellationToken);
         await runs.RecordClusterAsync(scope.Run, scope.Cluster, cancellationToken);
 
         var isChild = scope.Run != context.WorkflowExecutionContext.Id;

@@ -19,7 +19,7 @@ internal sealed class SteeringLimits(ReservationBook reservations, IWorkflowInst
             return starter;
 
         var clusters = (starter?.Clusters ?? allowed).Intersect(allowed).ToList();
-        return new(steerer.Name, (starter ?? steerer).Person, clusters);
+        return new(steerer.Name, (starter ?? steerer).Person, clusters) { OpenEndpoint = starter?.OpenEndpoint };
     }
 
     public Caller? Find(string root) => reservations.Find<Limit>(KeyOf(root))?.Steerer;

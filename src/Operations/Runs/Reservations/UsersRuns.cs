@@ -7,6 +7,7 @@ using Masterplan.Activities.Runbooks;
 using Masterplan.Activities.Steps;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Catalog;
+using Masterplan.Runtime.Activities;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Activities.Scheduling;
 using Masterplan.Runtime.Authoring;
@@ -40,14 +41,16 @@ internal sealed class UsersRuns(
     /// <summary>Every attempt of every step reports its cluster.</summary>
     private readonly ConcurrentDictionary<(string Run, string Cluster), bool> _recorded = new();
 
-    private readonly ConcurrentDictionary<string, bool> _admitted = new(StringComparer.Ordinal);
-
     public static bool Includes(WorkflowInstance run) =>
         !ClusterWorkflows.Ids.Contains(run.DefinitionId) && !Watchers.Contains(run.DefinitionId);
 
     /// <summary>A person's own input of this name is a string.</summary>
     public static bool IsScheduled(WorkflowInstance run) =>
         run.Input.GetValueOrDefault(ScheduleFiring.InputKey) is IDictionary<string, object?>;
+
+    /// <summary>Whether a schedule, a finding, an HTTP endpoint or an event has started the run.</summary>
+    private static bool IsTriggered(WorkflowInstance run) =>
+        IsScheduled(run) || run.Input.ContainsKey(HttpRequestData.InputKey) || run.Input.ContainsKey(Event.PayloadKey);
 
     public async Task RecordClusterAsync(string run, string cluster, CancellationToken cancellationToken)
     {
@@ -67,24 +70,6 @@ internal sealed class UsersRuns(
         if (_recorded.Count >= MostKept)
             _recorded.Clear();
         _recorded[(run, cluster)] = true;
-    }
-
-    /// <summary>Publishing checks one workflow. Which others it calls is known only now.</summary>
-    public async Task AdmitAsync(string instance, Type step, CancellationToken cancellationToken)
-    {
-        if (step.Namespace != typeof(ForEachNode).Namespace || _admitted.ContainsKey(instance))
-            return;
-
-        if (await WithAncestorsAsync(instance, cancellationToken) is [.., var root]
-            && await IsOpenAsync(root, cancellationToken))
-        {
-            var advice = $"Switch on 'Authorize' in the HTTP endpoint of '{root.DefinitionId}'.";
-            throw new ConfigurationException("The step", "", $"Anybody could have started it. {advice}");
-        }
-
-        if (_admitted.Count >= MostKept)
-            _admitted.Clear();
-        _admitted[instance] = true;
     }
 
     public string? RefusalOf(ActivityExecutionContext step, Func<string> cluster)
@@ -115,7 +100,7 @@ internal sealed class UsersRuns(
     public async Task<bool> ObeysFreezesAsync(string instance, CancellationToken cancellationToken)
     {
         var line = await WithAncestorsAsync(instance, cancellationToken);
-        if (line is not [.., var root] || !Includes(root) || !IsScheduled(root))
+        if (line is not [.., var root] || !Includes(root) || !IsTriggered(root))
             return false;
 
         foreach (var run in line)
@@ -202,20 +187,6 @@ internal sealed class UsersRuns(
             from run in page.Items
             where !ClusterWorkflows.Ids.Contains(run.DefinitionId)
             select run with { CorrelationId = cluster };
-    }
-
-    private async Task<bool> IsOpenAsync(WorkflowInstance root, CancellationToken token)
-    {
-        var entries = services.GetRequiredService<IEntryPoints>();
-        var steps = await instances.ExecutionsAsync(root.Id, null, isCompleted: true, token);
-        foreach (var endpoint in steps.Where(step => step.ActivityType == HttpEndpoint.TypeName))
-        {
-            var triggers = await entries.TriggersAsync(root.DefinitionVersionId, endpoint.ActivityId, token);
-            if (triggers.Any(trigger => trigger.Endpoint is { Authorize: false }))
-                return true;
-        }
-
-        return false;
     }
 
     public async Task<List<WorkflowInstance>> WithAncestorsAsync(string run, CancellationToken token)

@@ -31,9 +31,9 @@ public sealed class HttpEndpoint : Activity<object?>, ITrigger, IOffersOutcomes
         Description = "Values that the body must have to start a run, as status=firing.")]
     public Input<ICollection<string>?> OnlyIf { get; set; } = new(new Expression("Literal", null));
 
-    /// <summary>True in the designer. As in Elsa, a definition without the member allows anonymous requests.</summary>
+    /// <summary>Only the value false allows anonymous requests. In Elsa, a definition without the member allows them too.</summary>
     [Input(Description = "Require a user or an API key with the policy's role.", Category = "Security", DefaultValue = true)]
-    public Input<bool> Authorize { get; set; } = new(false);
+    public Input<bool> Authorize { get; set; } = new(true);
 
     [Input(
         Description = "The required role.", Category = "Security", UIHint = InputUIHints.DropDown,
@@ -91,6 +91,9 @@ public sealed class HttpEndpoint : Activity<object?>, ITrigger, IOffersOutcomes
 
     IReadOnlyCollection<string>? IOffersOutcomes.OfferedOutcomes => ["Done", .. Exposed];
 
+    /// <summary>Whether it requires a caller in every run, because no expression decides that.</summary>
+    internal bool IsAlwaysClosed => Authorize.Expression is { Type: "Literal", Value: true or null or "" };
+
     private IEnumerable<string> Exposed => new[]
     {
         (ExposeRequestTooLargeOutcome, HttpLimits.RequestTooLarge),
@@ -112,7 +115,7 @@ public sealed class HttpEndpoint : Activity<object?>, ITrigger, IOffersOutcomes
     {
         var fields = Pairs(context.Get(InputFields), "Node=commonLabels.node");
         var conditions = Pairs(context.Get(OnlyIf), "status=firing");
-        var isOpen = !context.Get(Authorize);
+        var isOpen = IsOpen(context);
         if (isOpen && fields.Count > 0)
             throw new FormatException("An open endpoint takes no inputs. Switch on 'Authorize'.");
 
@@ -144,10 +147,14 @@ public sealed class HttpEndpoint : Activity<object?>, ITrigger, IOffersOutcomes
     {
         var path = HttpEndpointStimulus.PathOf(context.Get(Path));
         var methods = context.Get(SupportedMethods) is { Count: > 0 } supported ? supported : ["GET"];
+        var authorizes = !IsOpen(context);
         return [.. methods.Select(method => method.ToLowerInvariant()).Distinct()
-            .Select(method => new HttpEndpointStimulus(
-                path, method, context.Get(Authorize), context.Get(Policy), context.Get(RequestTimeout)))];
+            .Select(method => new HttpEndpointStimulus(path, method, authorizes, context.Get(Policy), context.Get(RequestTimeout)))];
     }
+
+    /// <summary>An empty value would be converted to false.</summary>
+    private bool IsOpen(ActivityExecutionContext context) =>
+        !context.Get(Authorize) && context.Evaluate(Authorize.Expression, typeof(object)) is not (null or "");
 
     private async ValueTask OnRequestAsync(ActivityExecutionContext context)
     {

@@ -1,3 +1,5 @@
+using Masterplan.Runtime.Activities;
+using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Activities.Scheduling;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Server.Elsa.Requests;
@@ -72,24 +74,27 @@ internal static class ActivityModel
         return properties;
     }
 
-    /// <summary>The designer writes these values into a new activity, because its defaults differ from the activity's own.</summary>
+    /// <summary>The designer writes these values into a new activity.</summary>
     private static JsonObject Construction(ActivityDescriptor descriptor, Activity sample) => descriptor.WorkflowDefinitionId is not null
         ? new()
         {
             ["WorkflowDefinitionId"] = descriptor.WorkflowDefinitionId,
             ["WorkflowDefinitionVersionId"] = descriptor.WorkflowDefinitionVersionId, ["Version"] = descriptor.Version,
         }
-        : new(descriptor.Inputs
-            .Where(input => input is { IsWrapped: true, DefaultValue: bool flag }
-                && input.Of(sample) is Input { Expression: { Type: "Literal", Value: bool own } } && own != flag)
-            .Select(input => KeyValuePair.Create(input.Name, (JsonNode?)Literal(input, input.DefaultValue!)))
-            .Concat(OfNewSchedule(descriptor, sample)));
+        : new(
+            from input in descriptor.Inputs
+            let value = OfNewStep(sample, input.Name)
+            where value is not null
+            select KeyValuePair.Create(input.Name, (JsonNode?)Literal(input, value)));
 
-    /// <summary>It is no default of the input, because the designer would show that for existing steps, which have no limit.</summary>
-    private static IEnumerable<KeyValuePair<string, JsonNode?>> OfNewSchedule(ActivityDescriptor descriptor, Activity sample) =>
-        from input in descriptor.Inputs
-        where sample is ScheduledTrigger && input.Name == nameof(ScheduledTrigger.StartingDeadline)
-        select KeyValuePair.Create(input.Name, (JsonNode?)Literal(input, "1h"));
+    /// <summary>A step without the input means something else, here or on an Elsa server.</summary>
+    private static object? OfNewStep(Activity sample, string input) => (sample, input) switch
+    {
+        (HttpEndpoint, nameof(HttpEndpoint.Authorize)) => true,
+        (FlowJoin, nameof(FlowJoin.Mode)) => FlowJoinMode.WaitAllActive,
+        (ScheduledTrigger, nameof(ScheduledTrigger.StartingDeadline)) => "1h",
+        _ => null,
+    };
 
     public static JsonObject Literal(InputDescriptor input, object value)
     {

@@ -99,7 +99,7 @@ public sealed class ComposeTests : IAsyncDisposable
             version = 1,
             activities = new object[]
             {
-                new { id = "Start1", type = "Elsa.HttpEndpoint", version = 1, path = Literal("greeting"), supportedMethods = new { typeName = "String[]", expression = new { type = "Object", value = "[\"GET\"]" } }, customProperties = new { canStartWorkflow = true } },
+                new { id = "Start1", type = "Elsa.HttpEndpoint", version = 1, path = Literal("greeting"), authorize = Literal("false"), supportedMethods = new { typeName = "String[]", expression = new { type = "Object", value = "[\"GET\"]" } }, customProperties = new { canStartWorkflow = true } },
                 new { id = "Answer1", type = "Elsa.WriteHttpResponse", version = 1, content = Literal("hello") },
             },
         },

@@ -75,8 +75,7 @@ internal sealed class StableForm(IActivityRegistry registry)
         {
             if (value is JsonObject input && input.ContainsKey("expression"))
                 input.Remove("memoryReference");
-            // A reviewer must see that an endpoint is open.
-            if (IsDefault(value, defaults[name]) && name != "authorize")
+            if (IsDefault(value, defaults[name]) && !IsAlwaysWritten(step, name))
                 step.Remove(name);
         }
 
@@ -90,6 +89,10 @@ internal sealed class StableForm(IActivityRegistry registry)
         if (References.Text(step["type"]) == "Elsa.Flowchart")
             SortChart(step);
     }
+
+    /// <summary>An Elsa server opens an endpoint without the field, and publishing may refuse a join without its mode.</summary>
+    private static bool IsAlwaysWritten(JsonObject step, string input) =>
+        input == "authorize" || (input == "mode" && References.Text(step["type"]) == JoinChecks.JoinType);
 
     private static bool IsDefault(JsonNode? value, JsonNode? standard)
     {

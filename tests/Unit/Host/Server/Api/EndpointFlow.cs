@@ -25,9 +25,10 @@ internal static class EndpointFlow
         },
     }.ToJsonString();
 
+    /// <summary>It is open, unless the inputs close it.</summary>
     public static JsonObject Endpoint(string id, string path, bool starts = false, params (string Name, JsonNode? Value)[] inputs)
     {
-        var endpoint = Activity("Elsa.HttpEndpoint", id, [("path", Literal(path)), ("supportedMethods", Input("Object", """["POST"]""")), .. inputs]);
+        var endpoint = Activity("Elsa.HttpEndpoint", id, [("path", Literal(path)), ("authorize", Literal(false)), ("supportedMethods", Input("Object", """["POST"]""")), .. inputs]);
         endpoint["customProperties"] = new JsonObject { ["canStartWorkflow"] = starts };
         return endpoint;
     }

@@ -39,7 +39,7 @@ public sealed class HttpEndpointTests
     [Fact]
     public async Task An_endpoint_that_asks_for_a_role_refuses_everybody_else()
     {
-        await using var server = await ServerAsync("hello/{name}", """ "authorize":{"typeName":"Boolean","expression":{"type":"Literal","value":true}},""");
+        await using var server = await ServerAsync("hello/{name}", authorize: true);
         (await server.SendAsync(HttpMethod.Post, "/workflows/hello/ada", "{}")).StatusCode.ShouldBe(HttpStatusCode.Unauthorized);
         (await server.SendAsync(HttpMethod.Post, "/workflows/hello/ada", "{}", await server.TokenAsync(AccessRole.Viewer))).StatusCode.ShouldBe(HttpStatusCode.Forbidden);
         (await server.SendAsync(HttpMethod.Post, "/workflows/hello/ada", "{}", await server.TokenAsync(AccessRole.Operator))).StatusCode.ShouldBe(HttpStatusCode.Created);
@@ -131,12 +131,13 @@ public sealed class HttpEndpointTests
         ((bool)endpoint["authorize"]!["expression"]!["value"]!).ShouldBeFalse();
     }
 
-    private static async Task<TestServer> ServerAsync(string path, string more = "")
+    private static async Task<TestServer> ServerAsync(string path, string more = "", bool authorize = false)
     {
         var server = await TestServer.StartAsync();
         var model = $$$"""
             {"model":{"definitionId":"hello","name":"Hello","root":{"id":"flow","type":"Elsa.Flowchart","version":1,"activities":[
               {"id":"in","type":"Elsa.HttpEndpoint","version":1,{{{more}}}
+               "authorize":{"typeName":"Boolean","expression":{"type":"Literal","value":{{{JsonValue.Create(authorize)}}} } },
                "path":{"typeName":"String","expression":{"type":"Literal","value":"{{{path}}}"}},
                "supportedMethods":{"typeName":"List<String>","expression":{"type":"Object","value":"[\"POST\"]"}},"customProperties":{"canStartWorkflow":true}},
               {"id":"out","type":"Elsa.WriteHttpResponse","version":1,

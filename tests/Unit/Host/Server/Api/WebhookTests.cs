@@ -62,9 +62,9 @@ public sealed class WebhookTests(KnownCluster fixture) : IClassFixture<KnownClus
     }
 
     [Fact]
-    public async Task An_open_endpoint_warns_and_stores_neither_inputs_nor_credentials()
+    public async Task An_open_endpoint_stores_neither_inputs_nor_credentials()
     {
-        (await PublishAsync(("authorize", Literal(false)))).ShouldContain("gives no cluster");
+        await PublishAsync(("authorize", Literal(false)));
         var answer = await CallAsync("?cluster=demo&token=hidden&page=kept", "{}",
             ("X-Gitlab-Token", "hidden"), ("X-Api-Key", "hidden"), ("X-Hub-Signature", "hidden"),
             ("X-Original-URI", "/workflows/hook?token=hidden"));
@@ -180,8 +180,9 @@ public sealed class WebhookTests(KnownCluster fixture) : IClassFixture<KnownClus
     private async Task<string> PublishAsync(params (string, JsonNode?)[] settings)
     {
         var endpoint = Endpoint("in", _id, starts: true, [("authorize", Literal(true)), .. settings]);
-        var backup = Activity("Masterplan.BackupEtcd", "backup");
-        var save = JsonNode.Parse(Save(_id, null, endpoint, backup))!;
+        var isOpen = !(bool)endpoint["authorize"]!["expression"]!["value"]!;
+        var work = isOpen ? Response("out", "'open'") : Activity("Masterplan.BackupEtcd", "backup");
+        var save = JsonNode.Parse(Save(_id, null, endpoint, work))!;
         save["model"]!["root"]!["connections"] = new JsonArray();
         save["model"]!["inputs"] = JsonNode.Parse("""
             [{"name": "Cluster", "type": "String"}, {"name": "Node", "type": "String"},

@@ -52,7 +52,8 @@ public sealed class RunbookChecksTests(SharedServer shared) : IClassFixture<Shar
     {
         const string Endpoint = """
             {"id": "In", "type": "Elsa.HttpEndpoint", "customProperties": {"canStartWorkflow": true},
-             "path": {"expression": {"type": "Literal", "value": "open"}}},
+             "path": {"expression": {"type": "Literal", "value": "open"}},
+             "authorize": {"expression": {"type": "Literal", "value": false}}},
             """;
 
         FaultsOf(Step("RunCommand", "command", "true"), Endpoint).ShouldContain(fault => fault.Contains("Anybody"));

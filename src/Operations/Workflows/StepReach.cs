@@ -1,0 +1,59 @@
+using Masterplan.Activities.Records;
+using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Steps;
+using Masterplan.Runtime.Authoring;
+
+namespace Masterplan.Operations.Workflows;
+
+/// <summary>What a step can do to a cluster. The lists name the exceptions, so a new activity counts as one that changes it.</summary>
+internal static class StepReach
+{
+    private static readonly string[] WithoutCluster = ["CheckInputs", "IgnoreFreeze", "Notify", "NotifyWebhook"];
+
+    private static readonly string[] Reading =
+        ["CheckHealth", "ForEachCluster", "GetObjects", "ListNodes", "WaitForApproval", "WaitForCondition"];
+
+    private static readonly Dictionary<string, Type> Types = typeof(DurableActivity).Assembly.GetExportedTypes()
+        .Where(type => type.IsSubclassOf(typeof(Activity)))
+        .DistinctBy(type => type.Name)
+        .ToDictionary(type => $"Masterplan.{type.Name}");
+
+    public static bool TouchesCluster(Type step)
+    {
+        if (step.Assembly == typeof(DurableActivity).Assembly)
+            return !WithoutCluster.Contains(step.Name);
+
+        return step.IsSubclassOf(typeof(NamedClusterActivity));
+    }
+
+    public static bool TouchesCluster(JsonObject step) => Types.TryGetValue($"{step["type"]}", out var type) && TouchesCluster(type);
+
+    public static bool MayChangeCluster(JsonObject step)
+    {
+        if (!Types.TryGetValue($"{step["type"]}", out var type) || !TouchesCluster(type))
+            return false;
+
+        var onlyWaits = type.IsAssignableTo(typeof(IUnplanned)) && type.Name.StartsWith("WaitFor", StringComparison.Ordinal);
+        return !onlyWaits && !Reading.Contains(type.Name);
+    }
+
+    /// <summary>The step, and all steps of the workflows that it embeds or calls. Null stands for a workflow that is not known.</summary>
+    public static IEnumerable<JsonObject?> WithCalled(JsonObject step, CalledWorkflow called)
+    {
+        var seen = new HashSet<string>();
+        var pending = new Queue<JsonObject>([step]);
+        while (pending.TryDequeue(out var next))
+        {
+            yield return next;
+
+            var workflow = called(next);
+            if (workflow is null && ClusterSteps.StartsWorkflow(next))
+                yield return null;
+            if (workflow is null || !seen.Add($"{workflow["definitionId"]} {workflow["id"]}"))
+                continue;
+
+            foreach (var inner in DefinitionNodes.All(workflow["root"]))
+                pending.Enqueue(inner);
+        }
+    }
+}
