@@ -1,3 +1,4 @@
+using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Definitions;
@@ -78,6 +79,8 @@ internal static class OwnInputs
         {
             if (declared.Find(input => name.Equals($"{input["name"]}", StringComparison.OrdinalIgnoreCase)) is not { } input)
                 faults.Add(new(name, $"There is no such input. Besides the cluster, it takes {names}."));
+            else if (text == HiddenValues.Mark)
+                faults.Add(new(name, "The value is hidden. Write it out, or ask an admin."));
             else if (Convert(input, text ?? "") is var (value, expected) && value is null)
                 faults.Add(new(name, $"'{text}' is not {expected}."));
             else

@@ -86,7 +86,7 @@ internal static class RunEndpoints
         var position = since.Length > 0 ? RunEventStream.FromNow : 0;
         if (last.Length > 0 && !long.TryParse(last, NumberStyles.None, CultureInfo.InvariantCulture, out position))
             throw new RequestRefusedException("Last-Event-ID", $"'{last}' is no id of an event of this stream.");
-        return await stream.OpenAsync(id, position, context.RequestAborted) is { } events ? events
+        return await stream.OpenAsync(id, position, context.User, context.RequestAborted) is { } events ? events
             : Problems.Of(new RunNotFoundException(id))!;
     }
 }

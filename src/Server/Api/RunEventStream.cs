@@ -1,3 +1,4 @@
+using Masterplan.Operations.Access;
 using Masterplan.Operations.Runs;
 using Masterplan.Operations.Runs.Reservations;
 using Masterplan.Operations.Setup;
@@ -25,9 +26,9 @@ internal sealed class RunEventStream(IRunHistory history, IWorkflowInstances ins
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Null for an unknown run and for a child run.</summary>
-    public async Task<IResult?> OpenAsync(string run, long position, CancellationToken cancellationToken) =>
+    public async Task<IResult?> OpenAsync(string run, long position, ClaimsPrincipal user, CancellationToken cancellationToken) =>
         await instances.FindAsync(run, cancellationToken) is { IsRoot: true }
-            ? new LiveResult((stream, token) => WriteAsync(new Reader(stream, run) { Position = position }, token)) : null;
+            ? new LiveResult((stream, token) => WriteAsync(new Reader(stream, run, user) { Position = position }, token)) : null;
 
     private async Task WriteAsync(Reader reader, CancellationToken cancellationToken)
     {
@@ -101,7 +102,7 @@ internal sealed class RunEventStream(IRunHistory history, IWorkflowInstances ins
             foreach (var line in lines)
                 if (line.EventName != Started || reader.Shown.Add(line.ActivityInstanceId))
                     reader.Stream.Add("step", line.Position.ToString(),
-                        RunEventLine.Of(line, await NodeAsync(reader, line.InstanceId, cancellationToken)));
+                        RunEventLine.Of(line, await NodeAsync(reader, line.InstanceId, cancellationToken)).For(reader.User));
             await reader.Stream.FlushAsync(cancellationToken);
             if (lines is [.., var last])
                 (reader.Position, isNew) = (last.Position, true);
@@ -109,8 +110,11 @@ internal sealed class RunEventStream(IRunHistory history, IWorkflowInstances ins
         while (lines.Count == Batch);
         while (reader.Begun.TryDequeue(out var begun))
             if (reader.Shown.Add(begun.ActivityInstanceId!))
-                await reader.Stream.SendAsync("step", null,
-                    RunEventLine.Of(begun, await NodeAsync(reader, begun.InstanceId, cancellationToken)), cancellationToken);
+            {
+                var start = RunEventLine.Of(begun, await NodeAsync(reader, begun.InstanceId, cancellationToken));
+                await reader.Stream.SendAsync("step", null, start.For(reader.User), cancellationToken);
+            }
+
         return isNew;
     }
 
@@ -139,8 +143,10 @@ internal sealed class RunEventStream(IRunHistory history, IWorkflowInstances ins
         return reader.Nodes[instance] = node == run.DefinitionId ? await usersRuns.WorkflowNameAsync(run, cancellationToken) : node;
     }
 
-    private sealed class Reader(EventStream stream, string run)
+    private sealed class Reader(EventStream stream, string run, ClaimsPrincipal user)
     {
+        public ClaimsPrincipal User => user;
+
         public EventStream Stream => stream;
 
         public string Run => run;
@@ -176,6 +182,12 @@ internal sealed record RunEventLine(
         happened.InstanceId, node, happened.DisplayName ?? "", happened.ActivityId ?? "", happened.ActivityType ?? "",
         happened.ActivityInstanceId ?? "", happened.EventName, happened.Message, happened.Timestamp,
         happened.Data is null ? null : JsonNode.Parse(RuntimeJson.Serialize(happened.Data)) as JsonObject);
+
+    public RunEventLine For(ClaimsPrincipal reader) => this with
+    {
+        Message = Message is null ? null : reader.Shown(Message),
+        Data = Data is null ? null : reader.Shown(Data),
+    };
 
     public RunEvent ToEvent(string run) => new()
     {

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Masterplan.Activities.Records;
+using Masterplan.Operations.Access;
 
 namespace Masterplan.Server.Api;
 
@@ -9,15 +10,15 @@ internal static class SpecEndpoints
     private const string OnlyDefaults = "# Every field has its default. The resolved spec shows the values.\n";
 
     public static void MapSpec(this RouteGroupBuilder known) => known.MapGet("/spec", PrintAsync)
-        .Prints(Yaml, "The current spec of a cluster, ready to apply again.", 400, 404);
+        .Prints(Yaml, "The current spec of a cluster, ready to apply again. Some values are hidden from all but admins.", 400, 404);
 
     private static async Task<IResult> PrintAsync(
         string name, [Description("true adds every default that the cluster got.")] string? resolved, ClusterRegistry registry,
-        CancellationToken cancellationToken)
+        ClaimsPrincipal user, CancellationToken cancellationToken)
     {
         if (await registry.FindAsync(name, cancellationToken) is not { } row)
             return Results.NotFound();
         var yaml = resolved == "true" ? row.ReadSpec().ToResolvedYaml() : row.ReadSpec().ToYaml();
-        return Results.Text(yaml.Length > 0 ? yaml : OnlyDefaults, Yaml);
+        return Results.Text(yaml.Length > 0 ? user.Shown(yaml) : OnlyDefaults, Yaml);
     }
 }

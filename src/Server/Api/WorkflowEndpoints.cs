@@ -48,8 +48,8 @@ internal static class WorkflowEndpoints
         return lines;
     }
 
-    private static async Task<IResult> DifferenceAsync(string id, ShippedWorkflows shipped) =>
-        shipped.Has(id) ? Results.Ok(await shipped.DifferenceAsync(id)) : Unknown(id);
+    private static async Task<IResult> DifferenceAsync(string id, ClaimsPrincipal user, ShippedWorkflows shipped) =>
+        shipped.Has(id) ? Results.Ok(await shipped.DifferenceAsync(id, user)) : Unknown(id);
 
     private static async Task<bool> CanRestoreAsync(string id, ClaimsPrincipal user, Release release, IWorkflowDefinitions definitions,
         CancellationToken cancellationToken) =>

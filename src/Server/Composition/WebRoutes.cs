@@ -121,12 +121,14 @@ internal static class WebRoutes
         app.UseCrossSiteGuard();
         app.UseAuthorization();
         app.UseClusterGuard(refusal => new Message("Not allowed", refusal).Answer(StatusCodes.Status403Forbidden));
-        app.MapGroup("").AddEndpointFilter<WaitFilter>().MapApi();
-        app.MapRunResults();
+        app.MapJson().AddEndpointFilter<WaitFilter>().MapApi();
+        app.MapJson().MapRunResults();
         WorkflowRequests.Map(app);
         if (setup.IsServing)
             app.MapRest();
     }
+
+    private static RouteGroupBuilder MapJson(this WebApplication app) => app.MapGroup("").AddEndpointFilter<HiddenValuesFilter>();
 
     private static void MapRest(this WebApplication app)
     {
@@ -136,7 +138,7 @@ internal static class WebRoutes
         app.MapPages();
         app.MapManual();
         app.MapStudio();
-        app.MapGroup("").AddEndpointFilter<WaitFilter>().MapElsaApi();
+        app.MapJson().AddEndpointFilter<WaitFilter>().MapElsaApi();
         app.MapReference();
         app.MapHub<WorkflowInstanceHub>(WorkflowInstanceHub.Path, hub => hub.LongPolling.PollTimeout = LongestPoll);
     }

@@ -31,7 +31,7 @@ internal static class PageEndpoints
             context.Service<ClusterReader>().FindAsync(context.Route("name"), context.RequestAborted));
         LivePage.Map(app, "/runs", context => Task.FromResult(context.Service<RunListReader>().Find(context.Request)));
         LivePage.Map(app, "/runs/{id}", context =>
-            context.Service<RunReader>().FindAsync(context.Route("id"), context.RequestAborted));
+            context.Service<RunReader>().FindAsync(context.Route("id"), context.User, context.RequestAborted));
         LivePage.Map(app, TimelineReader.Path, context => Task.FromResult(context.Service<TimelineReader>().Find(context.Request)));
         app.MapOperations();
         app.MapOwnWorkflows();
@@ -73,7 +73,7 @@ internal static class PageEndpoints
     private static Task<IResult> CorrectAsync(string id, HttpContext context) => SteerAsync(id, context, async steering =>
     {
         var form = await OperationPages.ReadAsync(context);
-        var run = await context.Service<IWorkflowInstances>().GetAsync(id, context.RequestAborted);
+        var run = context.User.Shown(await context.Service<IWorkflowInstances>().GetAsync(id, context.RequestAborted));
         var workflow = await context.Service<RunReader>().FindCorrectionAsync(run, context.RequestAborted);
         return await steering.CorrectAsync(context.Steerer(context.Request.FormFields()), id, workflow?.ReadChanges(form, run) ?? []);
     });

@@ -45,7 +45,7 @@ internal static class ShippedWorkflowEndpoints
         var shipped = context.RequestServices.GetRequiredService<ShippedWorkflows>();
         if (!shipped.Has(id))
             return Message.NotFound();
-        var difference = await shipped.DifferenceAsync(id);
+        var difference = await shipped.DifferenceAsync(id, context.User);
         var status = fault is null ? StatusCodes.Status200OK : StatusCodes.Status409Conflict;
         return View.Of<ShippedWorkflowPage>(new ShippedWorkflowView(difference, fault)).Answer(status);
     }

@@ -16,7 +16,10 @@ public static class SpecRevision
         var isNewText = !SpecText.IsBlank(request.Yaml);
         if (stored is not null && !isNewText && request is { Workers: <= 0, AdoptsDefaults: false })
             return stored.Keep();
-        var yaml = stored is null ? request.Yaml : isNewText ? stored.Translated(request.Yaml) : stored.EditableYaml();
+        var yaml = request.Yaml;
+        if (stored is not null)
+            yaml = isNewText ? stored.Translated(HiddenValues.Restore(yaml, stored)) : stored.EditableYaml();
+
         var next = Resolve(yaml);
         if (isNewText && WithAutoscaled(yaml, next.Spec, stored?.LastKnown) is var edited && edited != yaml)
             (yaml, next) = (edited, Resolve(edited));

@@ -57,7 +57,7 @@ public sealed record ChartSpec : ApplicationSpec
     [Description("The chart's exact version in the repository, as in 1.2.3.")]
     public string Version { get; init; } = "";
 
-    [Description("The chart's values. A string may contain references to secrets, as in ${secret:NAME}.")]
+    [Description("The chart's values, which only admins read. A string may contain references to secrets, as in ${secret:NAME}.")]
     public SpecTree Values { get; init; } = SpecTree.Empty;
 
     internal string ChartName() => Chart.Length > 0 ? Chart : Name;

@@ -27,7 +27,7 @@ public sealed record FileSpec : SpecItem
     [Description("The absolute path, below /etc, /opt, /srv or /var.")]
     public string Path { get; init; } = "";
 
-    [Description("The file's text. Everybody who may read the spec can read it.")]
+    [Description("The file's text. Only admins read it in the spec.")]
     [Multiline]
     public string Content { get; init; } = "";
 

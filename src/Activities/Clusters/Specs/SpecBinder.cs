@@ -10,6 +10,8 @@ internal sealed class SpecBinder(SpecLimits limits)
     /// <summary>A longer value may be a misplaced secret.</summary>
     private const int LongestShownValue = 12;
 
+    private const string Hidden = "The value is hidden, and the cluster has none at this place. Write it out, or ask an admin.";
+
     private static readonly string[] TaintFields = ["key", "value", "effect"];
     private static readonly ConcurrentDictionary<Type, Dictionary<string, PropertyInfo>> FieldsByType = new();
 
@@ -57,6 +59,8 @@ internal sealed class SpecBinder(SpecLimits limits)
                 Faults.Add(new(fieldPath, Unknown(key.Text, names)));
             else if (!seen.TryAdd(name, key))
                 Faults.Add(new(fieldPath, $"It is written twice, as '{seen[name].Text}' and as '{key.Text}'. Keep one."));
+            else if (value.Text == HiddenValues.Mark)
+                Faults.Add(new(fieldPath, Hidden));
             else if (!value.IsNull)
             {
                 Written.Add(fieldPath);
@@ -131,6 +135,8 @@ internal sealed class SpecBinder(SpecLimits limits)
             Lines[entryPath] = key.Line;
             if (value.Kind != SpecNodeKind.Scalar)
                 Faults.Add(new(entryPath, $"{(isLabels ? "A label" : "An entry")} takes one value, found {Kind(value)}."));
+            else if (value.Text == HiddenValues.Mark)
+                Faults.Add(new(entryPath, Hidden));
             else if (!value.IsNull || (isLabels && value.Text.Length == 0))
                 map[key.Text] = isLabels ? value.Text.Trim(' ') : value.Text;
         }

@@ -53,10 +53,12 @@ public static class SpecChanges
     private static bool Differ(SpecField one, SpecField other) =>
         JsonSerializer.Serialize(one.Value) != JsonSerializer.Serialize(other.Value);
 
-    /// <summary>A manifest may contain a Secret, even in one line.</summary>
+    /// <summary>A manifest may contain a Secret, even in one line. A trigger's inputs may have a webhook or a spec.</summary>
     private static bool IsDocument(string text, string path) =>
         text.Contains('\n', StringComparison.Ordinal)
-        || (text.Length > 0 && path.EndsWith(".content", StringComparison.Ordinal));
+        || (text.Length > 0 && path.EndsWith(".content", StringComparison.Ordinal))
+        || path.EndsWith("[webhook]", StringComparison.OrdinalIgnoreCase)
+        || HiddenValues.Hide(text) != text;
 
     private static string Digest(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..12];
 

@@ -136,8 +136,12 @@ internal sealed class SupportBundle(IServiceProvider services, string cluster, C
     {
         public Task AddAsync(string path, string text) => WriteAsync(path, redactor.Clean(text));
 
-        public Task AddAsync(string path, object? value) =>
-            WriteAsync(path, redactor.Clean(JsonSerializer.SerializeToNode(value, Indented))?.ToJsonString(Indented) ?? "null");
+        public Task AddAsync(string path, object? value)
+        {
+            var document = JsonSerializer.SerializeToNode(value, Indented);
+            HiddenValues.Hide(document);
+            return WriteAsync(path, redactor.Clean(document)?.ToJsonString(Indented) ?? "null");
+        }
 
         private async Task WriteAsync(string path, string text)
         {

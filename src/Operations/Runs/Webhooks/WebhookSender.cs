@@ -68,7 +68,7 @@ internal sealed class WebhookAddress(RuntimeOptions options)
         var faults = new List<ConfigurationFault>();
         if (url.UserInfo.Length > 0)
             faults.Add(
-                new(Path, $"The address at '{url.Host}' holds a user or a password, and whoever may see runs sees it. Leave them out."));
+                new(Path, $"The address at '{url.Host}' holds a user or a password, which the run would store. Leave them out."));
         try
         {
             new OutboundConnections(options.AllowPrivateAddresses).Check(url);

@@ -1,3 +1,4 @@
+using Masterplan.Operations.Access;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Json;
 using Masterplan.Server.Elsa.Requests;
@@ -33,7 +34,7 @@ internal static class DefinitionDocumentEndpoints
         var asked = HttpMethods.IsPost(request.Method) ? (await Body.ReadAsync<ExportRequest>(request)).VersionOptions
             : request.Text(Versions.Member);
         return await definitions.FindAsync(definitionId, Versions.Of(asked, VersionOptions.Latest), cancellationToken) is { } found
-            ? Results.File(FileOf(found), "application/octet-stream", $"{StemOf(found)}.json")
+            ? Results.File(FileOf(found, request), "application/octet-stream", $"{StemOf(found)}.json")
             : Results.NotFound();
     }
 
@@ -42,12 +43,12 @@ internal static class DefinitionDocumentEndpoints
         var asked = await Body.ReadAsync<ExportRequest>(request);
         var found = await catalog.LoadAsync(asked.Ids ?? [], cancellationToken);
         var names = new FileNames([]);
-        return ElsaJson.Zip([.. found.Select(one => (names.Take(StemOf(one)), FileOf(one)))], "workflow-definitions.zip");
+        return ElsaJson.Zip([.. found.Select(one => (names.Take(StemOf(one)), FileOf(one, request)))], "workflow-definitions.zip");
     }
 
-    private static byte[] FileOf(WorkflowDefinition definition)
+    private static byte[] FileOf(WorkflowDefinition definition, HttpRequest request)
     {
-        var document = (JsonObject)definition.Document.DeepClone();
+        var document = (JsonObject)request.HttpContext.User.Shown(definition.Document).DeepClone();
         document.Remove("$schema");
         document.Insert(0, "$schema", Schema);
         return Encoding.UTF8.GetBytes(document.ToJsonString(RuntimeJson.Indented));

@@ -1,3 +1,4 @@
+using Masterplan.Operations.Access;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Definitions;
@@ -53,24 +54,27 @@ internal static class InstanceEndpoints
         ]);
     }
 
-    private static async Task<IResult> ExportAsync(string id, IWorkflowInstances instances, CancellationToken cancellationToken) =>
-        await FileOfAsync(id, instances, cancellationToken) is { } file ? Results.File(file, "application/octet-stream", NameOf(id))
+    private static async Task<IResult> ExportAsync(string id, HttpContext context, IWorkflowInstances instances) =>
+        await FileOfAsync(id, instances, context) is { } file ? Results.File(file, "application/octet-stream", NameOf(id))
             : Results.NotFound();
 
-    private static async Task<IResult> ExportManyAsync(
-        HttpRequest request, IWorkflowInstances instances, CancellationToken cancellationToken)
+    private static async Task<IResult> ExportManyAsync(HttpRequest request, IWorkflowInstances instances)
     {
         var files = new List<(string, byte[])>();
         foreach (var id in (await Body.ReadAsync<BulkRequest>(request)).Ids)
-            if (await FileOfAsync(id, instances, cancellationToken) is { } file)
+            if (await FileOfAsync(id, instances, request.HttpContext) is { } file)
                 files.Add((NameOf(id), file));
         return ElsaJson.Zip(files, "workflow-instances.zip");
     }
 
-    private static async Task<byte[]?> FileOfAsync(string id, IWorkflowInstances instances, CancellationToken cancellationToken) =>
-        await instances.StateAsync(id, cancellationToken) is { } state
-            ? Encoding.UTF8.GetBytes(new JsonObject { ["WorkflowState"] = ReferencedJson.Of(state) }.ToJsonString(RuntimeJson.Indented))
-            : null;
+    private static async Task<byte[]?> FileOfAsync(string id, IWorkflowInstances instances, HttpContext context)
+    {
+        if (await instances.StateAsync(id, context.RequestAborted) is not { } state)
+            return null;
+
+        var file = new JsonObject { ["WorkflowState"] = ReferencedJson.Of(context.User.Shown(state)) };
+        return Encoding.UTF8.GetBytes(file.ToJsonString(RuntimeJson.Indented));
+    }
 
     private static string NameOf(string id) => $"workflow-instance-{id}.json";
 

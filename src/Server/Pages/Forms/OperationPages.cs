@@ -100,6 +100,7 @@ internal static class OperationPages
         try
         {
             var fields = await operation.FieldsAsync(new(context.RequestServices, RunInput.Of(name), context.RequestAborted));
+            fields = [.. fields.Select(field => field with { Value = context.User.Shown(field.Value) })];
             if (operation.Consent != Consent.LossesByName)
                 fields = [.. fields.Select(field => Proposed(field, context.Request))];
             var earlier = await RunAgain.FindRunAsync(context, operation.Id);

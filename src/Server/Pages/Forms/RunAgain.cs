@@ -1,3 +1,4 @@
+using Masterplan.Operations.Access;
 using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Runs;
@@ -29,7 +30,7 @@ internal static class RunAgain
             return null;
 
         var run = await context.Service<IWorkflowInstances>().FindAsync(id, context.RequestAborted);
-        return run?.DefinitionId == workflow ? run : null;
+        return run?.DefinitionId == workflow ? context.User.Shown(run) : null;
     }
 
     /// <summary>A field that is no input stays empty, such as the typed name of a teardown.</summary>

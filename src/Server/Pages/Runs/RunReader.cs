@@ -1,4 +1,5 @@
 using Masterplan.Activities.Records;
+using Masterplan.Operations.Access;
 using Masterplan.Operations.Approvals;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Runbooks;
@@ -47,7 +48,8 @@ internal sealed record RunView(NamedRun Run, RunDetail Detail, RunTree Tree, Dat
     /// <summary>For an ended run: the form of its workflow, filled in.</summary>
     public required string? AgainPath { get; init; }
 
-    public WorkflowInstance Instance => Tree.Instances[0];
+    /// <summary>With the inputs as the page's reader may see them.</summary>
+    public required WorkflowInstance Instance { get; init; }
 
     public int StepsDone => StepsDoneIn(Detail);
 
@@ -87,11 +89,11 @@ internal sealed class RunReader(IWorkflowInstances instances, IWorkflowDefinitio
     IRunHistory history, RunDetails details, ClusterRegistry registry, RunClouds clouds, NamedRuns names, RunOrigins starters,
     RunVerdicts verdicts, ApprovalDesk approvals, InputCorrections corrections, OwnWorkflows own, TimeProvider clock)
 {
-    public async Task<LivePage?> FindAsync(string id, CancellationToken cancellationToken)
+    public async Task<LivePage?> FindAsync(string id, ClaimsPrincipal reader, CancellationToken cancellationToken)
     {
         if (await instances.FindAsync(id, cancellationToken) is not { } run)
             return null;
-        return new(token => ReadAsync(id, token), happened => Concerns(run, happened));
+        return new(token => ReadAsync(id, reader, token), happened => Concerns(run, happened));
     }
 
     /// <summary>Null unless a step of the run itself has failed, and its workflow is a user's own.</summary>
@@ -111,7 +113,7 @@ internal sealed class RunReader(IWorkflowInstances instances, IWorkflowDefinitio
         happened.RootInstanceId == run.RootInstanceId
             || happened.DefinitionId == WorkflowIds.Webhook && happened.CorrelationId == run.Id;
 
-    private async Task<View?> ReadAsync(string id, CancellationToken cancellationToken)
+    private async Task<View?> ReadAsync(string id, ClaimsPrincipal reader, CancellationToken cancellationToken)
     {
         if (await FindTreeAsync(id, cancellationToken) is not { } tree)
             return null;
@@ -126,11 +128,12 @@ internal sealed class RunReader(IWorkflowInstances instances, IWorkflowDefinitio
             CorrelationId = id,
             Ascending = true,
         };
-        var instance = tree.Instances[0];
+        var instance = reader.Shown(tree.Instances[0]);
         var hasCluster = run.Cluster is not null && await registry.FindAsync(run.Cluster, cancellationToken) is not null;
         var mayRunAgain = hasCluster && instance.IsRoot && instance.FinishedAt is not null;
         return View.Of<RunPage>(new RunView(run, detail, tree, now)
         {
+            Instance = instance,
             Correction = [.. (await FindCorrectionAsync(instance, cancellationToken))?.FieldsOf(instance) ?? []],
             AgainPath = mayRunAgain ? await RunAgain.PathAsync(instance, run.Cluster!, own, cancellationToken) : null,
             Origin = await starters.FindAsync(instance, cancellationToken),

@@ -101,11 +101,11 @@ internal sealed class ShippedWorkflows(Release release, ISharedStore store, ISer
         };
     }
 
-    public async Task<WorkflowDifference> DifferenceAsync(string id)
+    public async Task<WorkflowDifference> DifferenceAsync(string id, ClaimsPrincipal reader)
     {
         var comparison = await CompareAsync(id);
         var offer = MergeOffer.Of(comparison, services);
-        return WorkflowDifference.Of(comparison, services.GetRequiredService<IActivityRegistry>()) with
+        return WorkflowDifference.Of(comparison, services.GetRequiredService<IActivityRegistry>(), reader) with
         {
             CanMerge = offer is { Conflicts: [] },
             Conflicts = offer?.Conflicts ?? [],

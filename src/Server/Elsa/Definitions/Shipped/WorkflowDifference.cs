@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Masterplan.Operations.Access;
 using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Definitions;
 
@@ -71,7 +72,7 @@ internal sealed record WorkflowDifference(WorkflowLine Workflow, int? YourVersio
     [JsonIgnore]
     public bool HasConflictingEdits => Conflicts.Any(conflict => conflict.Title != MergeOffer.Refused);
 
-    public static WorkflowDifference Of(ShippedComparison comparison, IActivityRegistry registry)
+    public static WorkflowDifference Of(ShippedComparison comparison, IActivityRegistry registry, ClaimsPrincipal reader)
     {
         var line = WorkflowLine.Of(comparison);
         if (comparison.Yours is null)
@@ -90,7 +91,7 @@ internal sealed record WorkflowDifference(WorkflowLine Workflow, int? YourVersio
         return new(line, comparison.Yours.Version, [.. parts]);
 
         OrderedDictionary<string, OutlinePart> Outline(StoredVersion version) =>
-            new WorkflowOutline(References.Parse(version.Json) ?? [], registry, names).Parts;
+            new WorkflowOutline(reader.Shown(References.Parse(version.Json) ?? []), registry, names).Parts;
     }
 
     private static string? OnlyIn(OutlinePart? yours, OutlinePart? shipped) => (yours, shipped) switch

@@ -29,7 +29,7 @@ public sealed class WorkflowSyncTests(SharedServer shared) : IClassFixture<Share
             var text = Get<StableForm>().Of(shipped.Document);
             Get<StableForm>().Of(References.Parse(text)!).ShouldBe(text);
             var comparison = new ShippedComparison(shipped, default, false, new(1, true, true, text), null);
-            WorkflowDifference.Of(comparison, Get<IActivityRegistry>()).Parts.ShouldBeEmpty(shipped.Id);
+            WorkflowDifference.Of(comparison, Get<IActivityRegistry>(), new()).Parts.ShouldBeEmpty(shipped.Id);
         }
     }
 

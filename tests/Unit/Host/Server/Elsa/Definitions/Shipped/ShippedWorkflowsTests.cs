@@ -226,7 +226,7 @@ public sealed class ShippedWorkflowsTests(SharedServer shared) : IClassFixture<S
         foreach (var host in new[] { Host("2.0", Draw("a b c=3 d")), Host("3.0", Draw("a b c=4")) })
         {
             await host.ProvideAsync(Token);
-            (await host.DifferenceAsync(_id)).CanMerge.ShouldBeTrue();
+            (await host.DifferenceAsync(_id, new())).CanMerge.ShouldBeTrue();
             await host.MergeAsync(_id, Token);
             var history = await HistoryAsync();
             await host.MergeAsync(_id, Token);
