@@ -1,5 +1,4 @@
 using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 using Masterplan.Exoscale.Instances;

@@ -4,7 +4,6 @@ using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 using Masterplan.Activities.Upgrades;
-using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Lifecycle;
 

@@ -1,9 +1,7 @@
-using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Runs;
-using Masterplan.Operations.Runs.Reservations;
 using Masterplan.Operations.Setup;
 using Masterplan.Operations.Steering;
 using Masterplan.Operations.Triggers;

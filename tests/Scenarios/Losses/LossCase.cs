@@ -1,8 +1,6 @@
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Records;
 using Masterplan.Operations.Catalog;
 using Masterplan.Rehearsals.Harness;
-using Masterplan.Scenarios.Meetings;
 using Masterplan.Scenarios.Rules;
 using Masterplan.Scenarios.WorstDay;
 
@@ -22,7 +20,7 @@ internal sealed record LossCase(string Kind, string OperationId)
     [
         new("Machine", "worker-remove") { Workers = 2, Inputs = { ["Nodes"] = Worker }, IsDrawn = true, Watch = MachineOf(Worker) },
         new("Machine", "master-replace") { Masters = 3, Inputs = { ["Node"] = "demo-master-3" }, IsDrawn = true, Watch = MachineOf("demo-master-3") },
-        new("Machine", "master-remove") { Masters = 3, Inputs = { ["Masters"] = 1 }, IsDrawn = true, Watch = MachineOf("demo-master-3") },
+        new("Machine", "master-remove") { Masters = 3, Inputs = { [nameof(LossCase.Masters)] = 1 }, IsDrawn = true, Watch = MachineOf("demo-master-3") },
         new("Machine", "cluster-bootstrap") { Pool = ", instanceType: standard.medium", NextFields = Desk.Bare, Watch = MachineOf("demo-worker-1") },
         new("LocalData", "worker-replace") { Workers = 2, Inputs = { ["Node"] = Worker }, Prepare = stage => AddLocalVolumeAsync(stage, Worker), Watch = MachineOf(Worker) },
         new("EtcdData", "cluster-restore") { Inputs = { ["Backup"] = "latest" }, Prepare = WriteAfterBackupAsync, Watch = ObjectOf("configmaps", "default", "later") },

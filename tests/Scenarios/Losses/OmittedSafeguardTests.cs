@@ -1,6 +1,5 @@
 using Masterplan.Activities.Specs;
 using Masterplan.Rehearsals.Harness;
-using Masterplan.Scenarios.Meetings;
 using Masterplan.Scenarios.Plan;
 using Masterplan.Scenarios.Rules;
 using Masterplan.Scenarios.WorstDay;

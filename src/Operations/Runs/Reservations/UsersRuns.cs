@@ -4,7 +4,6 @@ using Masterplan.Activities.Records;
 using Masterplan.Activities.Records.Claims;
 using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Runbooks;
-using Masterplan.Activities.Steps;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Activities;
@@ -13,7 +12,6 @@ using Masterplan.Runtime.Activities.Scheduling;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Definitions;
-using Masterplan.Runtime.Execution.Triggers;
 using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Operations.Runs.Reservations;

@@ -7,7 +7,6 @@ using Masterplan.Activities.Records;
 using Masterplan.Host.Tests.Operations.Workflows;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Operations.Access;
-using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
@@ -21,6 +20,8 @@ namespace Masterplan.Host.Tests.Operations.Access;
 public sealed partial class HiddenValuesTests : IAsyncLifetime
 {
     private const string Canary = "canary";
+
+    private static readonly string[] Drawn = ["mine", "etcd-compaction"];
 
     private TestServer _server = null!;
     private string _admin = "";
@@ -69,15 +70,16 @@ public sealed partial class HiddenValuesTests : IAsyncLifetime
         await RunAsync("/workflows/cluster-bootstrap", new { cluster = "demo", spec = Spec });
         await DrawAndRunAsync();
         var token = await _server.TokenAsync(AccessRole.Operator);
+        var (subjects, shown) = (await SubjectsAsync(), await ReadAsync("/api/clusters/demo/spec", null, token));
 
         var answers = new List<(string Route, string Text)>();
-        foreach (var (route, path, body) in await RequestsAsync(await ReadAsync("/api/clusters/demo/spec", null, token)))
+        foreach (var (route, path, body) in GetsOf(subjects).Concat(PostsOf(subjects, shown)))
             answers.Add((route, await ReadAsync(path, body, token)));
 
         answers.Where(answer => answer.Text.Contains(Canary)).Select(answer => answer.Route).Distinct().ShouldBeEmpty();
         answers.Where(answer => answer.Text.Contains("only admins read this")).DistinctBy(answer => answer.Route).Count().ShouldBeGreaterThan(15);
         (await ReadAsync("/api/clusters/demo/spec", null, _admin)).ShouldBe(Spec);
-        await SendBackAsync(token);
+        await SendBackAsync(shown, token);
         var exported = await ReadAsync("/elsa/api/workflow-definitions/mine/export", null, token);
         (await ReadAsync("/elsa/api/workflow-definitions", $$"""{"model": {{exported}}, "publish": true}""", _admin)).ShouldContain("was hidden in the export");
     }
@@ -85,10 +87,8 @@ public sealed partial class HiddenValuesTests : IAsyncLifetime
     [GeneratedRegex(@"\{\**(\w+)[^}]*\}")]
     private static partial Regex Parameter();
 
-    private async Task SendBackAsync(string token)
+    private async Task SendBackAsync(string shown, string token)
     {
-        var shown = await ReadAsync("/api/clusters/demo/spec", null, token);
-
         await RunAsync("/workflows/cluster-apply", new { cluster = "demo", spec = shown + "backup: {keep: 9}\n" }, token);
 
         var stored = await _server.Services.GetRequiredService<ClusterRegistry>().FindAsync("demo", Token);
@@ -117,74 +117,59 @@ public sealed partial class HiddenValuesTests : IAsyncLifetime
         await definitions.ImportAsync(edited.ToJsonString(), Token);
     }
 
-    private async Task<List<(string Route, string Path, string? Body)>> RequestsAsync(string shown)
+    private async Task<Subjects> SubjectsAsync()
     {
-        string[] workflows = ["mine", "etcd-compaction", WorkflowIds.Apply, WorkflowIds.Bootstrap, WorkflowIds.Webhook];
+        string[] workflows = [.. Drawn, WorkflowIds.Apply, WorkflowIds.Bootstrap, WorkflowIds.Webhook];
         var runs = (await Instances.ListAsync(new() { DefinitionIds = workflows }, Token)).Items.Select(run => run.Id).ToList();
         var steps = new List<string>();
         foreach (var run in runs)
             steps.AddRange((await Instances.ExecutionsAsync(run, null, null, Token)).Where(step => $"{step}".Contains(Canary)).Select(step => step.Id));
+
         var definitions = await _server.Services.GetRequiredService<IWorkflowDefinitions>().ListAsync(VersionOptions.Published, Token);
-        var versions = definitions.Where(one => workflows[..2].Contains(one.DefinitionId)).Select(one => one.Id).ToList();
+        var versions = definitions.Where(one => Drawn.Contains(one.DefinitionId)).Select(one => one.Id);
         var schedules = JsonNode.Parse(await ReadAsync("/api/schedules", null, _admin))!.AsArray().Select(one => $"{one!["id"]}");
+        return new(runs, steps, [.. versions], [.. schedules.Where(id => id.Contains("nightly"))]);
+    }
 
-        var requests = new List<(string, string, string?)>();
-        var routes = _server.Endpoints.OfType<RouteEndpoint>().Where(route => route.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods.Contains("GET") == true);
-        foreach (var route in routes.Select(route => "/" + route.RoutePattern.RawText!.Trim('/')).Where(route => !route.Contains("/execute")))
-        {
-            foreach (var id in IdsOf(route))
-            {
-                var path = Parameter().Replace(route, found => ValueOf(found.Groups[1].Value, id));
-                requests.AddRange(QueriesOf(route).Select(query => (route, $"{path}?{query}", (string?)null)));
-            }
-        }
+    private IEnumerable<Request> GetsOf(Subjects subjects) =>
+        from endpoint in _server.Endpoints.OfType<RouteEndpoint>()
+        where endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods.Contains("GET") == true
+        let route = "/" + endpoint.RoutePattern.RawText!.Trim('/')
+        where !route.Contains("/execute")
+        from id in subjects.IdsOf(route)
+        from query in subjects.QueriesOf(route)
+        let path = Parameter().Replace(route, found => ValueOf(found.Groups[1].Value, id))
+        select new Request(route, $"{path}?{query}", Body: null);
 
-        var renamed = shown.Replace("count: 1\n", "count: 0\n") + "workerPools: [{name: next, count: 1}]\n";
+    /// <summary>The plans and exports.</summary>
+    private static IEnumerable<Request> PostsOf(Subjects subjects, string shown)
+    {
+        // The apply's first part has the whole spec among its inputs.
+        var moved = shown.Replace("count: 1\n", "count: 0\n") + "workerPools: [{name: next, count: 1}]\n";
         (string Path, object Body)[] readings =
         [
             ("/api/clusters/demo/plan", new { spec = shown }),
-            ("/api/clusters/demo/apply-plan", new { spec = renamed, save = true }),
+            ("/api/clusters/demo/apply-plan", new { spec = moved, save = true }),
             ("/api/clusters/demo/dry-run/cluster-bootstrap", new { }),
             ("/api/clusters/demo/dry-run", new { workflow = "mine" }),
             ("/api/clusters/demo/artifacts", new { }),
             ("/api/doctor", new { cluster = "demo" }),
             ("/api/workflows/export", new { }),
-            ("/elsa/api/bulk-actions/export/workflow-instances", new { ids = runs }),
-            ("/elsa/api/bulk-actions/export/workflow-definitions", new { ids = versions }),
+            ("/elsa/api/bulk-actions/export/workflow-instances", new { ids = subjects.Runs }),
+            ("/elsa/api/bulk-actions/export/workflow-definitions", new { ids = subjects.Versions }),
             ("/elsa/api/workflow-definitions/mine/export", new { }),
         ];
-        requests.AddRange(readings.Select(one => ($"POST {one.Path}", one.Path, (string?)JsonSerializer.Serialize(one.Body))));
-        return requests;
-
-        IEnumerable<string> IdsOf(string route) => route switch
-        {
-            _ when !route.Contains("{id}") => [""],
-            _ when route.Contains("runs/") || route.Contains("instances/") => runs,
-            _ when route.Contains("executions/") => steps,
-            _ when route.Contains("schedules/") => schedules.Where(id => id.Contains("nightly")),
-            _ => [.. versions, .. workflows[..2]],
-        };
-
-        IEnumerable<string> QueriesOf(string route) => route switch
-        {
-            _ when route.EndsWith("/list", StringComparison.Ordinal) => runs.Select(run => $"workflowInstanceId={run}"),
-            _ when route.EndsWith("/by-id", StringComparison.Ordinal) => steps.Select(step => $"id={step}"),
-            _ when route.EndsWith("/many-by-id", StringComparison.Ordinal) => versions.Select(version => $"ids={version}"),
-            "/api/clusters/{name}/spec" => ["", "resolved=true"],
-            "/clusters/{name}/spec" or "/clusters/{name}/apply" => runs.Select(run => $"again={run}").Append(""),
-            _ when route.StartsWith("/clusters/{name}/workflows", StringComparison.Ordinal) => runs.Select(run => $"again={run}"),
-            _ => [""],
-        };
-
-        static string ValueOf(string parameter, string id) => parameter switch
-        {
-            "id" => Uri.EscapeDataString(id),
-            "name" => "demo",
-            "node" => "demo-worker-1",
-            "activityId" => "print",
-            _ => "mine",
-        };
+        return readings.Select(one => new Request($"POST {one.Path}", one.Path, JsonSerializer.Serialize(one.Body)));
     }
+
+    private static string ValueOf(string parameter, string id) => parameter switch
+    {
+        "id" => Uri.EscapeDataString(id),
+        "name" => "demo",
+        "node" => "demo-worker-1",
+        "activityId" => "print",
+        _ => "mine",
+    };
 
     private async Task RunAsync(string path, object body, string? token = null, bool succeeds = true)
     {
@@ -228,5 +213,31 @@ public sealed partial class HiddenValuesTests : IAsyncLifetime
         }
 
         return text.ToString();
+    }
+
+    private sealed record Request(string Route, string Path, string? Body);
+
+    /// <summary>The IDs of everything that has a hidden value.</summary>
+    private sealed record Subjects(List<string> Runs, List<string> Steps, List<string> Versions, List<string> Schedules)
+    {
+        public List<string> IdsOf(string route) => route switch
+        {
+            _ when !route.Contains("{id}") => [""],
+            _ when route.Contains("runs/") || route.Contains("instances/") => Runs,
+            _ when route.Contains("executions/") => Steps,
+            _ when route.Contains("schedules/") => Schedules,
+            _ => [.. Versions, .. Drawn],
+        };
+
+        public IEnumerable<string> QueriesOf(string route) => route switch
+        {
+            _ when route.EndsWith("/list", StringComparison.Ordinal) => Runs.Select(run => $"workflowInstanceId={run}"),
+            _ when route.EndsWith("/by-id", StringComparison.Ordinal) => Steps.Select(step => $"id={step}"),
+            _ when route.EndsWith("/many-by-id", StringComparison.Ordinal) => Versions.Select(version => $"ids={version}"),
+            "/api/clusters/{name}/spec" => ["", "resolved=true"],
+            "/clusters/{name}/spec" or "/clusters/{name}/apply" => Runs.Select(run => $"again={run}").Append(""),
+            _ when route.StartsWith("/clusters/{name}/workflows", StringComparison.Ordinal) => Runs.Select(run => $"again={run}"),
+            _ => [""],
+        };
     }
 }

@@ -26,7 +26,7 @@ internal sealed class MemoryRun
         _services = services;
         _graph = Get<DefinitionReader>().Read(definition);
         _parts = new(InstanceFactory.Create(_row, new Dictionary<string, object?>()).Parts);
-        PublishingChecks.Faults(definition, _graph, Get<RuntimeOptions>()).ShouldBeEmpty();
+        PublishingChecks.Faults(definition, _graph, Get<DefinitionReader>()).ShouldBeEmpty();
     }
 
     public async Task<List<string>> TraceAsync(int seed, double crashChance)
