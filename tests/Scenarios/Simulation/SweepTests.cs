@@ -30,6 +30,8 @@ public sealed class SweepTests
     [InlineData("an approved restore", "short-list")]
     [InlineData("a replaced worker", "taker-hangs")]
     [InlineData("a replaced worker", "short-list")]
+    [InlineData("a rotation", "bucket-away")]
+    [InlineData("a new encryption key", "bucket-away")]
     public async Task The_change_meets_the_exercise_and_breaks_no_promise(string exercise, string change)
     {
         var sweep = new Sweep(pair => pair.Change.Name == change);
