@@ -1,6 +1,7 @@
 using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Lifecycle.Planning;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
 using Masterplan.Operations.Catalog;
 
 namespace Masterplan.Operations.Plans;
@@ -27,7 +28,10 @@ internal static class PlanWork
     {
         var losses = plan.LossItems.Where(loss => !loss.IsOfJob).Select(loss => loss.Id);
         var lines = Of(plan).Concat(losses).Distinct().Order(StringComparer.Ordinal);
-        return DigestOf([plan.Cluster, JsonSerializer.Serialize(plan.StoredSpec), .. lines]);
+
+        // With the hidden values in it, the digest would let an operator test guesses of a password.
+        var stored = plan.StoredSpec is null ? "" : HiddenValues.Hide(SpecWriter.Write(plan.StoredSpec));
+        return DigestOf([plan.Cluster, stored, .. lines]);
     }
 
     public static string DigestOf(IEnumerable<string> lines) =>

@@ -94,6 +94,7 @@ public sealed class ConsequencesTests
         await stage.KubectlSucceedsAsync("label namespace default pod-security.kubernetes.io/enforce=privileged");
         await AddFolderAsync(stage, "listed");
         await stage.KubectlSucceedsAsync("create pdb strict --selector app=listed --min-available 1");
+        await Pods.SettleAsync(stage);
         var shown = (await stage.RunAsync("worker-replace", "demo", "worker-2", "--dry-run")).Summary["acceptedLosses"];
         var remote = await stage.ServeAsync(TestContext.Current.CancellationToken, role: "admin");
 
