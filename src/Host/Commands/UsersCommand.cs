@@ -82,9 +82,8 @@ internal static class UsersCommand
         var kept = parsed.GetValue(KeepKey) ?? [];
         var held = await CredentialsAsync(host, user, token);
 
-        // A server of an earlier release keeps all keys unless it is asked to revoke them, so the report relies on what is left.
-        var query = kept.Select(key => $"keepKeys={Uri.EscapeDataString(key)}").DefaultIfEmpty("revokeKeys=true");
-        await host.DeleteAsync($"{user}?{string.Join('&', query)}", token);
+        var query = QueryString.Create(kept.Select(key => KeyValuePair.Create("keepKeys", (string?)key)));
+        await host.DeleteAsync($"{user}{query}", token);
         var left = held.Keys.Count == 0 ? held : await CredentialsAsync(host, user, token);
 
         Say($"The user '{parsed.GetValue(Name)}' was removed.");
