@@ -142,7 +142,6 @@ internal sealed class ApplyCommand(HostClient host, ParseResult parsed, Cancella
     private async Task<int> ExecuteAsync(ApplyPlanRequest request, ApplyPlan plan)
     {
         Show(plan);
-        var isFirst = true;
         var start = new ConfirmedStart(parsed, token) { ReadQuestion = QuestionAsync };
         if (await start.SendAsync(query => StartAsync(request, query)) is not { } run)
             return ExitCodes.Cancelled;
@@ -150,17 +149,16 @@ internal sealed class ApplyCommand(HostClient host, ParseResult parsed, Cancella
         var line = plan.IsUnchanged ? $"Cluster '{Cluster}' already matches the spec. Nothing was changed." : null;
         return await new RunSession(host, parsed) { OnlyLine = line }.FollowAsync(run, resumed: false, token);
 
-        async Task<Question?> QuestionAsync()
+        async Task<Question?> QuestionAsync(bool wasRefused)
         {
-            var matters = !isFirst || (request.Plan is null && Matters(plan.Plan));
-            if (!isFirst)
+            if (wasRefused)
             {
                 plan = await PlanAsync(request with { StartsNext = true });
                 Show(plan);
             }
 
-            isFirst = false;
-            return matters ? new(plan.Plan.Losses) { Plan = plan.Plan.AcceptedLosses } : null;
+            var asks = wasRefused || (request.Plan is null && Matters(plan.Plan));
+            return asks ? new(plan.Plan.Losses) { Plan = plan.Plan.AcceptedLosses } : null;
         }
     }
 

@@ -9,8 +9,6 @@ namespace Masterplan.Host.Commands;
 /// <summary>The question that a terminal asks before an operation destroys something, costs money or changes the version.</summary>
 internal sealed class Confirmation(HostClient host, ParseResult parsed, Operation operation, RunInput input, CancellationToken token)
 {
-    private bool _wasAsked;
-
     /// <summary>Nothing is at stake in a rehearsal, so this can wait until the run has ended.</summary>
     public string? LaterAdvice { get; private set; }
 
@@ -40,8 +38,8 @@ internal sealed class Confirmation(HostClient host, ParseResult parsed, Operatio
             await WarnOfBootstrapAsync("/plan?onlyChanged=true");
     }
 
-    /// <summary>Null if there is nothing to ask.</summary>
-    public async Task<Question?> QuestionAsync()
+    /// <summary>Null if there is nothing to ask. After a refusal, the person sees the new plan even if it has no loss.</summary>
+    public async Task<Question?> QuestionAsync(bool wasRefused)
     {
         if (operation.Consent == Consent.None && !operation.AsksWithPlan)
             return null;
@@ -50,18 +48,16 @@ internal sealed class Confirmation(HostClient host, ParseResult parsed, Operatio
         if (IsUnderWay(known))
             return null;
 
-        var question = operation.Consent == Consent.Plan ? await OfBootstrapAsync(known) : await OfPlanAsync();
-        _wasAsked |= question is not null;
-        return question;
+        return operation.Consent == Consent.Plan ? await OfBootstrapAsync(known, wasRefused) : await OfPlanAsync(wasRefused);
     }
 
-    private async Task<Question?> OfPlanAsync()
+    private async Task<Question?> OfPlanAsync(bool wasRefused)
     {
         var plan = await host.PostAsync<RunPreview>(parsed.ClusterPath($"/dry-run/{operation.Id}"), input.ToRequest(), token);
         if (plan.Losses.Count > 0 && !operation.AsksWithPlan)
             return new(plan.Losses) { Plan = plan.AcceptedLosses, Name = operation.Consent == Consent.LossesByName ? Cluster : null };
 
-        return operation.AsksWithPlan || _wasAsked ? WithWholePlan(plan) : null;
+        return operation.AsksWithPlan || wasRefused ? WithWholePlan(plan) : null;
     }
 
     private Question WithWholePlan(RunPreview plan)
@@ -70,7 +66,7 @@ internal sealed class Confirmation(HostClient host, ParseResult parsed, Operatio
         return new([title, .. PlanText.Lines(plan, parsed.GetValue(CommonOptions.Verbose))]) { Plan = plan.AcceptedLosses };
     }
 
-    private async Task<Question?> OfBootstrapAsync(ClusterLine? known)
+    private async Task<Question?> OfBootstrapAsync(ClusterLine? known, bool wasRefused)
     {
         if (known is null)
         {
@@ -83,7 +79,7 @@ internal sealed class Confirmation(HostClient host, ParseResult parsed, Operatio
             return null;
         if (plan.Losses.Count > 0)
             return new(plan.Losses) { Plan = plan.AcceptedLosses };
-        if (_wasAsked)
+        if (wasRefused)
             return WithWholePlan(plan);
 
         var isDoubtful = plan.Warnings.Count > 0 && plan.Changes.Count > 0;

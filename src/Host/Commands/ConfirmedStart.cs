@@ -6,18 +6,15 @@ namespace Masterplan.Host.Commands;
 /// <summary>Sends a start with the person's answer. The host decides whether that answer is enough.</summary>
 internal sealed class ConfirmedStart(ParseResult parsed, CancellationToken cancellationToken)
 {
-    /// <summary>Null if the plan needs no question. It is called only if the command may ask.</summary>
-    public required Func<Task<Question?>> ReadQuestion { get; init; }
-
-    /// <summary>Saves a plan for ordinary work: the command asks only if the host wants an answer.</summary>
-    public bool AsksOnlyAfterRefusal { get; init; }
+    /// <summary>Returns null if there is nothing to ask. Its argument is true after the host has refused a start.</summary>
+    public required Func<bool, Task<Question?>> ReadQuestion { get; init; }
 
     /// <summary>Null after a no. The function gets the query that sends the answer to a question.</summary>
     public async Task<T?> SendAsync<T>(Func<QueryString, Task<T>> start)
         where T : class
     {
         var mayAsk = Question.MayAsk(parsed);
-        var question = mayAsk && !AsksOnlyAfterRefusal ? await ReadQuestion() : null;
+        var question = mayAsk ? await ReadQuestion(false) : null;
         while (question is null || await question.AskAsync(cancellationToken))
         {
             try
@@ -26,7 +23,7 @@ internal sealed class ConfirmedStart(ParseResult parsed, CancellationToken cance
             }
             catch (CommandException refusal) when (refusal.Errors.Keys.Any(Answer.IsAbout))
             {
-                var next = mayAsk ? await ReadQuestion() : null;
+                var next = mayAsk ? await ReadQuestion(true) : null;
                 if (question is null && next is null)
                     throw WithAdvice(refusal);
 

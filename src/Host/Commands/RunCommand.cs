@@ -40,8 +40,8 @@ internal static class RunCommand
         host.Patience += RunPreviews.Patience;
         var start = new ConfirmedStart(parsed, cancellationToken)
         {
-            ReadQuestion = () => QuestionAsync(host, parsed, request, cancellationToken),
-            AsksOnlyAfterRefusal = true,
+            // Only the host knows whether the workflow's losses are those of ordinary work.
+            ReadQuestion = async wasRefused => wasRefused ? await QuestionAsync(host, parsed, request, cancellationToken) : null,
         };
         var started = await start.SendAsync(query =>
             host.PostAsync<OwnRun>(parsed.ClusterPath($"/runs{query}"), request, cancellationToken));

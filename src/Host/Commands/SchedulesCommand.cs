@@ -47,7 +47,7 @@ internal static class SchedulesCommand
 
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Works, CloudNeed.Always, cancellationToken);
         host.Patience += RunPreviews.Patience;
-        var start = new ConfirmedStart(parsed, cancellationToken) { ReadQuestion = () => QuestionAsync(host, parsed, cancellationToken) };
+        var start = new ConfirmedStart(parsed, cancellationToken) { ReadQuestion = _ => QuestionAsync(host, parsed, cancellationToken) };
         var yes = parsed.GetValue(CommonOptions.Yes) ? QueryString.Create(Answer.AcceptLosses.Path, "true") : QueryString.Empty;
         var started = await start.SendAsync(query =>
             host.PostAsync<StartedRun>($"{PathOf(parsed, "run")}{query.Add(yes)}", new { }, cancellationToken));
