@@ -67,7 +67,7 @@ public sealed class AutoscalerTests
 
         await DeleteAsync(autoscaler, new() { ProviderID = await ProviderIdAsync(stage, "demo-gpu-1") });
 
-        await stage.UntilAsync(async () => (await stage.RunAsync("approvals")).Output.Contains("PersistentVolume 'orders'"));
+        await stage.UntilAsync(async () => (await stage.RunAsync("approvals")).Lines.Any(line => line["plan"].Contains("PersistentVolume 'orders'")));
         (await NodesAsync(stage)).ShouldContain("demo-gpu-1");
     }
 
