@@ -95,18 +95,8 @@ internal static class UsersCommand
             Say(warning);
     }
 
-    public static async Task<Credentials> CredentialsAsync(HostClient host, string holder, CancellationToken token)
-    {
-        try
-        {
-            return await host.GetAsync<Credentials>($"{holder}/credentials", token);
-        }
-        catch (CommandException old) when (old.IsUnknownRoute)
-        {
-            Say("The server is of an earlier release, and cannot name the credentials that still work.");
-            return new([], []);
-        }
-    }
+    public static Task<Credentials> CredentialsAsync(HostClient host, string holder, CancellationToken token) =>
+        host.GetAsync<Credentials>($"{holder}/credentials", token);
 
     private static async Task ListAsync(HostClient host, ParseResult parsed, CancellationToken token)
     {
