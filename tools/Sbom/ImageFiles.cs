@@ -6,32 +6,53 @@ namespace Masterplan.Sbom;
 /// <summary>The components that the image has beside the program.</summary>
 internal sealed class ImageFiles(string root)
 {
-    public async Task<Component> DescribeAsync(string version) =>
-        new("container", "masterplan", version) { Components = [await KubectlAsync(), .. Packages()] };
+    private const string InImage = "In the image";
 
-    private async Task<Component> KubectlAsync()
+    public async Task<IEnumerable<Component>> DescribeAsync()
+    {
+        var release = Path.Combine(root, "etc/os-release");
+        var system = new Component("operating-system", Field(release, "ID=")!, Field(release, "VERSION_ID=")!) { Description = InImage };
+        var packages = Directory.GetFiles(Path.Combine(root, "var/lib/dpkg/status.d")).Order(StringComparer.Ordinal);
+
+        return [system, .. packages.Select(file => Package(file, system)), .. await KubectlAsync()];
+    }
+
+    /// <summary>Advisories name the Go module of a program, and call Go's own library "stdlib".</summary>
+    private async Task<IEnumerable<Component>> KubectlAsync()
     {
         var file = Path.Combine(root, "usr/bin/kubectl");
         var start = new ProcessStartInfo(file, ["version", "--client", "--output=json"]) { RedirectStandardOutput = true };
         using var kubectl = Process.Start(start)!;
-        var printed = JsonNode.Parse(await kubectl.StandardOutput.ReadToEndAsync())!;
-        var version = (string)printed["clientVersion"]!["gitVersion"]!;
+        var client = JsonNode.Parse(await kubectl.StandardOutput.ReadToEndAsync())!["clientVersion"]!;
+        var version = (string)client["gitVersion"]!;
+        var go = "v" + ((string)client["goVersion"]!).Split(' ')[0]["go".Length..];
 
-        return new("application", "kubectl", version, $"pkg:golang/k8s.io/kubernetes@{version}") { Hashes = [Hash.Of(file)] };
+        return
+        [
+            new("application", "k8s.io/kubernetes", version, $"pkg:golang/k8s.io/kubernetes@{version}")
+            {
+                Description = "The image's kubectl",
+                Hashes = [Hash.Of(file)],
+            },
+            new("library", "stdlib", go, $"pkg:golang/stdlib@{go}") { Description = "In the image's kubectl" },
+        ];
     }
 
-    private IEnumerable<Component> Packages()
+    /// <summary>Debian's advisories name source packages. Source is "NAME (VERSION)", and omits what the package shares with it.</summary>
+    private static Component Package(string file, Component system)
     {
-        var system = Path.Combine(root, "etc/os-release");
-        var (vendor, release) = (Field(system, "ID="), Field(system, "VERSION_ID="));
-        foreach (var file in Directory.GetFiles(Path.Combine(root, "var/lib/dpkg/status.d")).Order(StringComparer.Ordinal))
+        var (name, version) = (Field(file, "Package: ")!, Field(file, "Version: ")!);
+        var source = (Field(file, "Source: ") ?? name).Split([' ', '(', ')'], StringSplitOptions.RemoveEmptyEntries);
+        var sourceVersion = source.ElementAtOrDefault(1) ?? version;
+        var purl = $"pkg:deb/{system.Name}/{Uri.EscapeDataString(name)}@{Uri.EscapeDataString(version)}";
+
+        return new("library", name, version, $"{purl}?distro={system.Name}-{system.Version}")
         {
-            var (name, version) = (Field(file, "Package: "), Field(file, "Version: "));
-            var purl = $"pkg:deb/{vendor}/{Uri.EscapeDataString(name)}@{Uri.EscapeDataString(version)}?distro={vendor}-{release}";
-            yield return new("library", name, version, purl);
-        }
+            Description = InImage,
+            Properties = [new("aquasecurity:trivy:SrcName", source[0]), new("aquasecurity:trivy:SrcVersion", sourceVersion)],
+        };
     }
 
-    private static string Field(string file, string prefix) =>
-        File.ReadLines(file).First(line => line.StartsWith(prefix, StringComparison.Ordinal))[prefix.Length..].Trim('"');
+    private static string? Field(string file, string prefix) =>
+        File.ReadLines(file).FirstOrDefault(line => line.StartsWith(prefix, StringComparison.Ordinal))?[prefix.Length..].Trim('"');
 }

@@ -9,9 +9,9 @@ if (args.Length is not (1 or 2))
 }
 
 var program = new PublishedProgram(args[0]);
-List<Component> components = [.. program.Packages(), program.Studio()];
+List<Component> components = [.. program.Packages(), .. program.Studio()];
 if (args.Length == 2)
-    components.Add(await new ImageFiles(args[1]).DescribeAsync(program.Product.Version));
+    components.AddRange(await new ImageFiles(args[1]).DescribeAsync());
 
 var metadata = new { Component = program.Product };
 var bom = new { BomFormat = "CycloneDX", SpecVersion = "1.6", Version = 1, Metadata = metadata, Components = components };

@@ -20,7 +20,7 @@ internal sealed class PublishedProgram(string folder)
         select new Component("library", parts[0], parts[1], $"pkg:nuget/{parts[0]}@{parts[1]}");
 
     /// <summary>Studio is one npm package, which does not list the assemblies that it contains.</summary>
-    public Component Studio()
+    public IEnumerable<Component> Studio()
     {
         var package = Read(Path.Combine(folder, "studio", "package.json"));
         var (name, version) = ((string)package["name"]!, (string)package["version"]!);
@@ -28,10 +28,8 @@ internal sealed class PublishedProgram(string folder)
             .Where(file => !Path.GetFileName(file).StartsWith("dotnet.native.", StringComparison.Ordinal))
             .Order(StringComparer.Ordinal);
 
-        return new("application", name, version, $"pkg:npm/{name.Replace("@", "%40", StringComparison.Ordinal)}@{version}")
-        {
-            Components = [.. files.Select(Assembly)],
-        };
+        var purl = $"pkg:npm/{name.Replace("@", "%40", StringComparison.Ordinal)}@{version}";
+        return [new("application", name, version, purl) { Description = "Studio" }, .. files.Select(Assembly)];
     }
 
     /// <summary>Blazor wraps each assembly in a WebAssembly module. The metadata inside keep their format, and begin with "BSJB".</summary>
@@ -45,7 +43,7 @@ internal sealed class PublishedProgram(string folder)
         var version = PackageVersion(metadata) ?? assembly.Version.ToString();
         var name = metadata.GetString(assembly.Name);
 
-        return new("library", name, version, $"pkg:nuget/{name}@{version}") { Hashes = [Hash.Of(file)] };
+        return new("library", name, version, $"pkg:nuget/{name}@{version}") { Description = "In Studio", Hashes = [Hash.Of(file)] };
     }
 
     /// <summary>An assembly's own version often has only the major number. The informational one is that of its package.</summary>

@@ -39,6 +39,17 @@ public sealed partial class InstallationTests
         printed.ShouldEndWith("healthy\nexit code 0\n");
     }
 
+    /// <summary>Trivy recognizes Debian only by the first file.</summary>
+    [Fact]
+    public async Task The_image_has_the_files_that_scanners_read()
+    {
+        await using var image = await UnpackedImage.OfAsync(release.Folder);
+
+        var printed = await image.RunAsync("grep . /etc/debian_version && grep ^ID= /etc/os-release && grep ^Source: /var/lib/dpkg/status.d/libc6");
+
+        printed.ShouldEndWith("Source: glibc\nexit code 0\n");
+    }
+
     /// <summary>The container has no network, so nothing reaches a cloud.</summary>
     [Theory]
     [InlineData("/data", "/keys")]
@@ -75,8 +86,7 @@ public sealed partial class InstallationTests
     public async Task The_sbom_names_each_assembly_of_Studio_and_each_package()
     {
         var bom = JsonNode.Parse(await UserShell.AdministerAsync("cat \"$1\"/*.cdx.json", release.Folder))!;
-        var components = bom["components"]!.AsArray().Concat(bom["components"]!.AsArray().SelectMany(one => one!["components"]?.AsArray() ?? []));
-        var versions = components.ToLookup(one => (string)one!["name"]!, one => (string)one!["version"]!);
+        var versions = bom["components"]!.AsArray().ToLookup(one => (string)one!["name"]!, one => (string)one!["version"]!);
         var files = await UserShell.AdministerAsync("tar -tzf \"$1\"/masterplan-*-linux-x64.tar.gz", release.Folder);
 
         // Each name ends with a fingerprint.
@@ -85,7 +95,7 @@ public sealed partial class InstallationTests
 
         assemblies.Where(name => !versions.Contains(name)).Distinct().ShouldBe(["dotnet.native"]);
         versions["Elsa.Studio.Workflows"].ShouldBe(versions["@elsa-workflows/elsa-studio-wasm"]);
-        string[] others = ["Jint", "Microsoft.NETCore.App.Runtime.linux-x64", "kubectl", "openssh-client", "libc6"];
+        string[] others = ["Jint", "Microsoft.NETCore.App.Runtime.linux-x64", "k8s.io/kubernetes", "openssh-client", "libc6"];
         others.ShouldAllBe(name => versions.Contains(name));
     }
 }
