@@ -9,7 +9,7 @@ RUN dotnet publish src/Host --configuration Release --use-current-runtime --self
 
 FROM debian:12 AS files
 ARG TARGETARCH
-ARG KUBECTL_VERSION=v1.36.2
+ARG KUBECTL_VERSION=v1.37.4
 ADD https://dl.k8s.io/release/$KUBECTL_VERSION/bin/linux/$TARGETARCH/kubectl /kubectl
 COPY --from=build /program /program
 COPY ops/image/root /make-root

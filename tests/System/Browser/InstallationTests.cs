@@ -157,8 +157,13 @@ public sealed partial class InstallationTests(Chromium chromium, InstallationTes
                 ssh-keygen -Y sign -n file -f "$2 key" <"$2/SHA256SUMS" >"$2/SHA256SUMS.sig"
             else
                 git clone --quiet "file://$1" "$2 clone"
-                "$2 clone/release" --without-elsa --sign "$2 key" "$2"
-                rm -rf "$2 clone"
+                # No package registry has the kubectl that a release needs, so conda-forge's stands in, with another version number.
+                micromamba create --yes --quiet --no-deps --root-prefix "$2 conda" --prefix "$2 conda/client" \
+                    --override-channels --channel conda-forge kubernetes-client=1.34.3
+                minor=$(grep -oP '^kubectl_version=v\K1\.[0-9]+' "$2 clone/release")
+                LC_ALL=C sed "s/v1\.34\.3/v$minor.0/g" "$2 conda/client/bin/kubectl" | install /dev/stdin "$2 conda/kubectl"
+                "$2 clone/release" --without-elsa --sign "$2 key" --kubectl "$2 conda/kubectl" "$2"
+                rm -rf "$2 clone" "$2 conda"
             fi
             chmod -R a+rX "$2"
             """, Repository.Root, Folder);
