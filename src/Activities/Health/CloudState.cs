@@ -59,7 +59,7 @@ internal sealed record CloudState
             from node in snapshot.Built
             join entry in snapshot.Held on node.Name equals entry.Name
             join listed in snapshot.Instances.Value! on entry.ResourceId equals $"{listed.Id}"
-            where listed.State == InstanceState.Running
+            where listed.State.IsPoweredOn()
             select CompleteAsync(node, listed);
 
         var machines = new List<(PlannedNode, Instance)>();

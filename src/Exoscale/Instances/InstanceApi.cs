@@ -144,6 +144,10 @@ public enum InstanceState
     Destroying,
     Destroyed,
     Expunging,
+    Rebooting,
+
+    /// <summary>Its disk is being installed again from a template.</summary>
+    Resetting,
 }
 
 /// <summary>User data is in base64. A running instance sees it only after a reset.</summary>

@@ -88,7 +88,7 @@ internal sealed class Forwarders(
     }
 
     private IEnumerable<ForwarderTarget> Targets(Guid elasticIp, int port) => state.Instances.All
-        .Where(i => i.State == InstanceStates.Running && i.ElasticIps.Contains(elasticIp))
+        .Where(i => i.State is InstanceStates.Running or InstanceStates.Rebooting && i.ElasticIps.Contains(elasticIp))
         .Select(i => new ForwarderTarget(i.Id, i.Address,
             Admits(i.SecurityGroups.Select(state.SecurityGroups.Find).OfType<SecurityGroupRecord>(), port)));
 

@@ -37,11 +37,13 @@ public sealed class SimulatedWorld(RunningRehearsal rehearsal)
 
     public bool IsEtcdFull => Servers().Any(server => server.IsStorageFull());
 
+    public void ReportError(Guid instance) => Report(instance, InstanceStates.Error);
+
     /// <summary>Changes only the state that the cloud reports. The machine keeps its disk.</summary>
-    public void ReportError(Guid instance)
+    public void Report(Guid instance, string state)
     {
         lock (_cloud.Gate)
-            _cloud.Instances.Put(instance, _cloud.Instances.Find(instance)! with { State = InstanceStates.Error });
+            _cloud.Instances.Put(instance, _cloud.Instances.Find(instance)! with { State = state });
     }
 
     /// <summary>False if <see cref="Nodes"/> would return the same as at the last call of this.</summary>

@@ -165,8 +165,10 @@ public sealed partial class Stage
         }
     }
 
-    public async Task<SimulatedMachine> MachineAsync(string node) =>
-        new SimulatedWorld(await StartRehearsalAsync()).Nodes().Single(one => one.Name == node).Machine;
+    public async Task<List<SimulatedMachine>> MachinesAsync() =>
+        [.. new SimulatedWorld(await StartRehearsalAsync()).Nodes().Select(node => node.Machine)];
+
+    public async Task<SimulatedMachine> MachineAsync(string node) => (await MachinesAsync()).Single(machine => machine.Name == node);
 
     public async Task<ApiCluster> ApiClusterAsync()
     {
@@ -185,6 +187,9 @@ public sealed partial class Stage
 
     /// <summary>The cloud still calls the machine running.</summary>
     public async Task HangAsync(string node) => await (await MachineAsync(node)).Hang();
+
+    public async Task ReportStateAsync(string node, string state) =>
+        new SimulatedWorld(await StartRehearsalAsync()).Report((await MachineAsync(node)).Id, state);
 
     /// <summary>The next command starts it again, from the state in its folder.</summary>
     public Task KillRehearsalAsync() => StopRehearsalAsync();

@@ -42,6 +42,14 @@ public sealed class BootLostMaster : CloudNodeActivity, IPreviewed
     {
         if (await new DamageSurvey(scope).FindInstanceAsync(node.Name) is not { State: not InstanceState.Error } instance)
             return CloudStep.Settled;
+
+        // An interrupted attempt has probably ordered the boot that is under way.
+        if (instance.State.IsBooting())
+        {
+            await NoteBootAsync(scope);
+            return CloudStep.Waiting($"Master '{node.Name}' is not Ready yet");
+        }
+
         if (instance.State is not (InstanceState.Stopped or InstanceState.Running))
             return CloudStep.Waiting($"Instance '{node.Name}' is neither running nor stopped");
 
@@ -53,12 +61,15 @@ public sealed class BootLostMaster : CloudNodeActivity, IPreviewed
             ? await InstanceLaunch.StartAsync(scope, node, instance.Id)
             : await CloudStep.ChangeAsync(scope, Change.Of(Verbs.Reboot, Subjects.Instance, node.Name),
                 () => scope.Cloud.Instances.RebootAsync(instance.Id, scope.CancellationToken));
-        if (step.Changes.Count == 0)
-            return step;
+        if (step.Changes.Count > 0)
+            await NoteBootAsync(scope);
+        return step;
+    }
 
+    private static async Task NoteBootAsync(ClusterScope scope)
+    {
         var end = scope.Clock.GetUtcNow() + scope.Tempo.ToReal(ReviveMasters.Patience);
         await scope.NoteMasterAsync(attempt => attempt with { BootEnds = end });
         scope.Context.SetProperty(HasBootedProperty, true);
-        return step;
     }
 }

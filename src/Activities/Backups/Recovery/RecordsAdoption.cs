@@ -22,7 +22,7 @@ internal sealed class RecordsAdoption(ClusterScope scope)
         var instances = (await CloudResources.InstancesAsync(scope)).Where(one => !one.IsLeaving).ToList();
         await AdoptMachinesAsync(instances);
 
-        var running = instances.Where(one => one.State == InstanceState.Running).Select(one => one.Name);
+        var running = instances.Where(one => one.State.IsPoweredOn()).Select(one => one.Name);
         var answers = new List<bool?>();
         foreach (var master in scope.Plan.Masters.Select(master => master.Name).Intersect(running))
             answers.Add(await TryAdoptKeysAsync(master));

@@ -98,7 +98,9 @@ public sealed class ReviveMasters : CloudActivity, IPreviewed
             _ => CloudStep.Settled,
         };
 
-        if (step.Changes.Count > 0)
+        // A boot that is under way is the master's one chance, whoever has ordered it.
+        var isFirstBoot = !hadItsChance && instance?.State.IsBooting() == true;
+        if (step.Changes.Count > 0 || isFirstBoot)
         {
             scope.Context.SetProperty(property, "yes");
             scope.Context.SetProperty(SinceProperty, "");

@@ -49,7 +49,7 @@ public sealed class CheckSuccessor : NodeActivity, IPreviewed
             await AttemptAsync(scope, name);
 
         var replacesMaster = scope.Context.Get(IsReplaced) && scope.Plan.FindNode(name) is { Role: NodeRole.Master };
-        if (replacesMaster && await CloudResources.InstancesAsync(scope, name) is [{ State: InstanceState.Running }, ..])
+        if (replacesMaster && await CloudResources.InstancesAsync(scope, name) is [var old, ..] && old.State.IsPoweredOn())
             await scope.DescribeAsync(ApiGap);
     }
 

@@ -51,7 +51,7 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
         {
             if (await WithdrawAsync(scope, ours.Id) is { IsSettled: false } leaving)
                 return leaving;
-            if (ours.State == InstanceState.Running && await HasSurvivorsAsync(scope, node))
+            if (ours.State.IsPoweredOn() && await HasSurvivorsAsync(scope, node))
                 await HandOverAsync(scope, node.Name);
             if (node.Role == NodeRole.Master && !scope.Context.Get(ForTeardown))
                 await MasterAuditLog.SaveAsync(scope, ours);
@@ -202,10 +202,16 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
             volume.State == VolumeState.Attached || (volume.State == VolumeState.Attaching && scope.Preview is not null));
         if (volumes.Count == 0)
             return null;
-        if (attached.Count == 0 || instance.State == InstanceState.Stopping)
+        if (attached.Count == 0)
             return CloudStep.Waiting($"The volumes of instance '{instance.Name}' are being detached");
-        if (instance.State == InstanceState.Running
-            && await StopAsync(scope, instance) is { IsSettled: false } stopping)
+
+        // A plan lists what the run does once the instance is running or stopped.
+        var isOff = instance.IsLeaving || instance.State is InstanceState.Stopped or InstanceState.Error;
+        if (!isOff && instance.State != InstanceState.Running && scope.Preview is null)
+            return CloudStep.Waiting($"Instance '{instance.Name}' is neither running nor stopped");
+
+        var needsStop = !isOff && instance.State != InstanceState.Stopping;
+        if (needsStop && await StopAsync(scope, instance) is { IsSettled: false } stopping)
             return stopping;
         return await ClusterVolumes.DetachAsync(scope, attached);
     }

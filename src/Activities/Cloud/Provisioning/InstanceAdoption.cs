@@ -39,7 +39,8 @@ internal sealed class InstanceAdoption(ClusterScope scope, PlannedNode node, Ins
     /// <summary>Settled once the instance runs, has an address, and is in its security group.</summary>
     public async Task<CloudStep> BringIntoServiceAsync()
     {
-        var isRunning = instance.State == InstanceState.Running;
+        // A run waits for the end of a reboot or migration, and a plan lists what follows.
+        var isRunning = instance.State == InstanceState.Running || (scope.Preview is not null && instance.State.IsPoweredOn());
         var isStopped = instance.State == InstanceState.Stopped;
         if (!isRunning)
             scope.Preview?.Closed.TryAdd(node.Name, "Its instance is not running. A run starts it, and compares its files then.");

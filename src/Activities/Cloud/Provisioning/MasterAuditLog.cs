@@ -21,7 +21,7 @@ internal static class MasterAuditLog
     public static async Task SaveAsync(ClusterScope scope, Instance master)
     {
         var triedProperty = $"AuditLogOf{master.Id:n}";
-        if (master.State != InstanceState.Running || scope.Context.GetProperty<bool>(triedProperty))
+        if (!master.State.IsPoweredOn() || scope.Context.GetProperty<bool>(triedProperty))
             return;
         if (await scope.NodeAsync(master.Name) is not { ConfiguredAt: not null })
             return;

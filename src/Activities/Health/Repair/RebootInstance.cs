@@ -25,8 +25,8 @@ public sealed class RebootInstance : CloudNodeActivity, IPreviewed
     {
         var worker = new BrokenWorker(scope, node.Name);
         var instance = await worker.FindInstanceAsync();
-        // A machine that is starting was probably started by an interrupted attempt.
-        var isBooting = scope.Context.GetProperty<bool>(BegunProperty) || instance?.State == InstanceState.Starting;
+        // An interrupted attempt has probably ordered the boot that is under way.
+        var isBooting = scope.Context.GetProperty<bool>(BegunProperty) || instance?.State.IsBooting() == true;
         scope.Context.Set(Rebooted, isBooting);
         if (isBooting || instance is null || await worker.WhyNotReadyAsync() is null || !await worker.IsConfiguredAsync())
             return CloudStep.Settled;

@@ -52,7 +52,7 @@ public sealed class PublishIngress : CloudActivity, IPreviewed
         var configured = (await scope.NodesAsync()).Where(row => row.ConfiguredAt is not null).Select(row => row.Name).ToHashSet();
         var assumed = scope.Preview?.Part<AssumedAttachments>().Nodes;
         var missing = (await WorkersAsync(scope))
-            .Where(worker => worker.State == InstanceState.Running && !worker.Has(ip))
+            .Where(worker => worker.State.IsPoweredOn() && !worker.Has(ip))
             .Where(worker => assumed?.Add(worker.Name) ?? configured.Contains(worker.Name))
             .ToList();
         if (missing.Count > 0 && scope.Preview is null)

@@ -40,7 +40,9 @@ internal sealed record Silence(InstanceState State, PortState? Ssh, int OtherPor
 
     public string Cause(ClusterSpec spec, bool hasAnswered) => this switch
     {
-        { State: not InstanceState.Running } => "Start it in Exoscale's portal.",
+        { State: InstanceState.Stopped or InstanceState.Stopping } => "Start it in Exoscale's portal.",
+        _ when State.IsBooting() || State == InstanceState.Migrating => "Wait until it runs.",
+        { State: not InstanceState.Running } => "Check it in Exoscale's portal.",
         { Ssh: PortState.Open } => "Something accepts the connection, but no SSH session begins. "
             + "Check for a proxy or firewall on the way.",
         { Ssh: PortState.Silent, Other: not PortState.Silent } => Filtered(spec),

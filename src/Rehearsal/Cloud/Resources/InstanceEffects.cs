@@ -14,15 +14,17 @@ internal sealed class InstanceEffects(CloudState state, IMachines machines) : IR
         new("start-instance", Started, o => Put(o, InstanceStates.Starting, InstanceStates.Stopped), StartAsync),
         new("stop-instance", o => Put(o, InstanceStates.Stopping, InstanceStates.Stopped),
             o => Put(o, InstanceStates.Stopping, InstanceStates.Running), (o, cancellation) => machines.StopAsync(o.Target, cancellation)),
-        new("reboot-instance", OnMachine: RebootAsync),
+        new("reboot-instance", Rebooted, Rebooted, RebootAsync),
         new("delete-instance", Deleted, Kept, (o, cancellation) => machines.DeleteAsync(o.Target, cancellation)),
     ];
 
     internal IReadOnlyCollection<Machine> Running()
     {
         lock (state.Gate)
-            return [.. state.Instances.All.Where(i => i.State is InstanceStates.Running or InstanceStates.Stopping && i.HasMachine)
-                .Select(ToMachine)];
+            return [.. state.Instances.All.Where(IsOn).Select(ToMachine)];
+
+        static bool IsOn(InstanceRecord instance) =>
+            instance is { HasMachine: true, State: InstanceStates.Running or InstanceStates.Rebooting or InstanceStates.Stopping };
     }
 
     private Task CreateAsync(OperationRecord operation, CancellationToken cancellationToken) =>
@@ -54,9 +56,15 @@ internal sealed class InstanceEffects(CloudState state, IMachines machines) : IR
         state.Instances.Put(instance.Id, instance with { State = InstanceStates.Running, HasMachine = true });
     }
 
-    private Task RebootAsync(OperationRecord operation, CancellationToken cancellationToken) =>
-        Expecting(operation, InstanceStates.Running) is null ? Task.CompletedTask
-            : machines.RebootAsync(operation.Target, cancellationToken);
+    /// <summary>In the state of releases up to 0.7, an instance with a pending reboot is running.</summary>
+    private async Task RebootAsync(OperationRecord operation, CancellationToken cancellationToken)
+    {
+        var instance = Expecting(operation, InstanceStates.Rebooting) ?? Expecting(operation, InstanceStates.Running);
+        if (instance is not null)
+            await machines.RebootAsync(instance.Id, cancellationToken);
+    }
+
+    private void Rebooted(OperationRecord operation) => Put(operation, InstanceStates.Rebooting, InstanceStates.Running);
 
     private void Deleted(OperationRecord operation)
     {
@@ -67,7 +75,12 @@ internal sealed class InstanceEffects(CloudState state, IMachines machines) : IR
     private void Kept(OperationRecord operation)
     {
         var before = operation.Arguments?.GetString();
-        var next = before is InstanceStates.Running or InstanceStates.Stopped ? before : InstanceStates.Error;
+        var next = before switch
+        {
+            InstanceStates.Running or InstanceStates.Rebooting => InstanceStates.Running,
+            InstanceStates.Stopped => InstanceStates.Stopped,
+            _ => InstanceStates.Error,
+        };
         Put(operation, InstanceStates.Destroying, next);
     }
 

@@ -24,7 +24,7 @@ internal sealed class InstanceResource(CloudState state, OperationQueue queue, U
         new("PUT instance/*:stop",
             call => Switch(call, "stop", InstanceStates.Running, InstanceStates.Stopping, "Only running instances can be stopped.")),
         new("PUT instance/*:reboot",
-            call => Switch(call, "reboot", InstanceStates.Running, InstanceStates.Running, "Only running instances can be rebooted.")),
+            call => Switch(call, "reboot", InstanceStates.Running, InstanceStates.Rebooting, "Only running instances can be rebooted.")),
         new("PUT instance/*:resize-disk", ResizeDisk, "resize-instance-disk"),
         new("PUT instance/*:scale", Scale, "scale-instance"),
         new("PUT instance/*:add-protection", call => Protect(call, true)),

@@ -42,6 +42,7 @@ internal static class InstanceStates
 {
     internal const string Starting = "starting";
     internal const string Running = "running";
+    internal const string Rebooting = "rebooting";
     internal const string Stopping = "stopping";
     internal const string Stopped = "stopped";
     internal const string Destroying = "destroying";

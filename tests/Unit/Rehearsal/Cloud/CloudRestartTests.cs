@@ -43,6 +43,24 @@ public sealed class CloudRestartTests
         cloud.Machines.Calls.ShouldBe(["create demo-master-1"]);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_instance_is_rebooting_until_its_operation_ends(bool restarts)
+    {
+        await using var cloud = await TestCloud.StartHeldAsync();
+        var id = await cloud.CreateInstanceAsync("node");
+
+        var operation = await cloud.Api.Instances.RebootAsync(id, Cancellation);
+        if (restarts)
+            await cloud.RestartAsync();
+
+        $"{(await cloud.Api.Instances.GetAsync(id, Cancellation)).State}".ShouldBe("Rebooting");
+        await cloud.WaitAsync(operation);
+        (await cloud.Api.Instances.GetAsync(id, Cancellation)).State.ShouldBe(InstanceState.Running);
+        cloud.Machines.Calls.ShouldBe([restarts ? "restore node" : "create node", "reboot node"]);
+    }
+
     [Fact]
     public async Task A_journal_that_is_not_readable_is_not_touched_and_named()
     {
