@@ -44,13 +44,17 @@ internal static class UnrecordedCluster
     private static async Task<List<string>> ZonesAsync(
         IClouds clouds, ClusterPlan plan, CancellationToken token)
     {
-        var zones = await clouds.Zone(KnownZones.FirstToAsk(plan.Spec)).Zones.ListAsync(token);
-        var (own, all) = (plan.Spec.Zone, zones.Select(zone => zone.Name).ToList());
-        if (!all.Contains(own))
+        var own = plan.Spec.Zone;
+        var zones = await clouds.Zone(KnownZones.FirstToAsk(plan.Spec)).Zones.ListAsync(own, token);
+        if (zones.All(zone => zone.Name != own))
             return [];
 
         var groups = await clouds.Zone(own).SecurityGroups.ListAsync(token);
         var hasGroup = groups.Any(group => plan.Groups.Any(planned => planned.Name == group.Name));
-        return hasGroup ? [own, .. all.Except([own])] : [own];
+        if (!hasGroup)
+            return [own];
+
+        var all = await clouds.Zone(own).Zones.ListOwnAsync(token);
+        return [own, .. all.Select(zone => zone.Name).Except([own])];
     }
 }

@@ -39,6 +39,10 @@ public sealed class ExoscaleRequests : IDisposable
         return SendAsync<T>(request, cancellationToken);
     }
 
+    /// <summary>Signs a request that is usually sent unsigned.</summary>
+    internal Task<T> GetSignedAsync<T>(string path, CancellationToken cancellationToken) =>
+        SendAsync<T>(new(path) { Interceptors = [new SignatureDemand()] }, cancellationToken);
+
     /// <summary>For lists that many launches need at the same time.</summary>
     internal Task<T> GetSharedAsync<T>(string path, CancellationToken cancellationToken) =>
         _reads.GetOrAdd(path, _ => new()).GetAsync(() => GetAsync<T>(path, cancellationToken), cancellationToken);

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using RestSharp.Interceptors;
 
 namespace Masterplan.Exoscale.Http;
 
@@ -66,8 +67,22 @@ internal sealed record RetryWaits(TimeSpan First, TimeSpan Ceiling, double Speed
     internal TimeSpan Bounded(TimeSpan wait) => (wait < Ceiling ? wait : Ceiling) / Speed;
 }
 
-/// <summary>Signs each attempt. The list of zones is sent unsigned, because Exoscale refuses it to restricted keys if it is
-/// signed.</summary>
+/// <summary>Marks a request that <see cref="SignHandler"/> must sign in any case.</summary>
+internal sealed class SignatureDemand : Interceptor
+{
+    private static readonly HttpRequestOptionsKey<bool> Key = new(nameof(SignatureDemand));
+
+    public static bool IsOn(HttpRequestMessage request) => request.Options.TryGetValue(Key, out _);
+
+    public override ValueTask BeforeHttpRequest(HttpRequestMessage requestMessage, CancellationToken cancellationToken)
+    {
+        requestMessage.Options.Set(Key, true);
+        return ValueTask.CompletedTask;
+    }
+}
+
+/// <summary>Signs each attempt. The list of zones is signed only on demand, because Exoscale then refuses it to restricted
+/// keys.</summary>
 internal sealed class SignHandler(string key, string secret, TimeProvider clock) : DelegatingHandler
 {
     private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(10);
@@ -75,7 +90,7 @@ internal sealed class SignHandler(string key, string secret, TimeProvider clock)
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         request.Headers.Remove("Authorization");
-        if (!IsPublic(request))
+        if (!IsPublic(request) || SignatureDemand.IsOn(request))
             request.Headers.TryAddWithoutValidation(
                 "Authorization", await AuthorizationAsync(request, cancellationToken));
         return await base.SendAsync(request, cancellationToken);

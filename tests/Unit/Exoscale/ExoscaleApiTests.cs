@@ -23,6 +23,47 @@ public sealed class ExoscaleApiTests
         connection.Requests.Single().Authorization.ShouldBeNull();
     }
 
+    [Theory]
+    [InlineData("ch-gva-2", 200, "ch-gva-2", "unsigned")]
+    [InlineData("es-mad-1", 200, "ch-gva-2 es-mad-1", "unsigned signed")]
+    [InlineData("es-mad-1", 403, "ch-gva-2", "unsigned signed")]
+    [InlineData(null, 200, "ch-gva-2 es-mad-1", "signed")]
+    [InlineData(null, 403, "ch-gva-2", "signed unsigned")]
+    public async Task Only_a_signed_request_lists_the_zones_of_the_organisation(string? wanted, int status, string listed, string requests)
+    {
+        var token = TestContext.Current.CancellationToken;
+        var connection = ZonesWith(status);
+        using var api = TestApi.Over(connection);
+
+        var zones = await (wanted is null ? api.Zones.ListOwnAsync(token) : api.Zones.ListAsync(wanted, token));
+
+        zones.Select(zone => zone.Name).ShouldBe(listed.Split(' '));
+        connection.Requests.Select(request => request.Authorization is null ? "unsigned" : "signed").ShouldBe(requests.Split(' '));
+    }
+
+    [Fact]
+    public async Task An_outage_does_not_pass_for_a_missing_zone()
+    {
+        using var api = new ExoscaleApi(TestApi.Options with { MaxRetries = 0 }, null, ZonesWith(503));
+
+        var fault = await api.Zones.ListAsync("es-mad-1", TestContext.Current.CancellationToken).ShouldThrowAsync<ExoscaleException>();
+
+        fault.IsTransient.ShouldBeTrue();
+    }
+
+    /// <summary>The list is that of egoscale's v3/generator/source.yaml.</summary>
+    [Theory]
+    [InlineData("destroyed"), InlineData("destroying"), InlineData("error"), InlineData("expunging"), InlineData("migrating")]
+    [InlineData("rebooting"), InlineData("resetting"), InlineData("running"), InlineData("starting"), InlineData("stopped"), InlineData("stopping")]
+    public async Task Each_state_of_an_instance_is_known(string state)
+    {
+        using var api = TestApi.Over(new(StubConnection.Json($$"""{"state":"{{state}}"}""")));
+
+        var instance = await api.Instances.GetAsync(Id, TestContext.Current.CancellationToken);
+
+        instance.State.ToString().ShouldBe(state, StringCompareShould.IgnoreCase);
+    }
+
     [Fact]
     public async Task Names_that_are_newer_than_the_client_are_let_through()
     {
@@ -102,4 +143,12 @@ public sealed class ExoscaleApiTests
 
         (await api.Instances.FindAsync(Id, TestContext.Current.CancellationToken)).ShouldBeNull();
     }
+
+    private static StubConnection ZonesWith(int statusOfSigned) => new(request =>
+    {
+        if (!request.Headers.Contains("Authorization"))
+            return StubConnection.Json("""{"zones":[{"name":"ch-gva-2"}]}""")(request);
+
+        return StubConnection.Json("""{"zones":[{"name":"ch-gva-2"},{"name":"es-mad-1"}]}""", (System.Net.HttpStatusCode)statusOfSigned)(request);
+    });
 }

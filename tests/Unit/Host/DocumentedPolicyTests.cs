@@ -11,6 +11,7 @@ public sealed partial class DocumentedPolicyTests
     /// <summary>The client's methods, and Exoscale's names of the operations that they call.</summary>
     private const string Operations = """
         ZoneApi.ListAsync list-zones
+        ZoneApi.ListOwnAsync list-zones
         ZoneApi.GetTimeAsync list-zones
         IInstanceApi.GetConsoleAsync get-console-proxy-url
         IamApi.GetKeyAsync get-api-key

@@ -169,7 +169,7 @@ public sealed class PlanChecks(IClouds clouds, ResourceLedger ledger)
     public async Task CheckAsync(ClusterPlan plan, CancellationToken cancellationToken = default)
     {
         var known = KnownZones.FirstToAsk(plan.Spec);
-        var zones = await clouds.Zone(known).Zones.ListAsync(cancellationToken);
+        var zones = await clouds.Zone(known).Zones.ListAsync(plan.Spec.Zone, cancellationToken);
         var cloud = clouds.Zone(zones.Any(zone => zone.Name == plan.Spec.Zone) ? plan.Spec.Zone : known);
         var held = await ledger.ListAsync(plan.Name, cancellationToken);
         var made = held.Where(entry => entry.IsMade).ToLookup(entry => entry.Kind, entry => entry.Name);

@@ -102,7 +102,7 @@ internal sealed class AccountChecks(ClusterScope scope)
     /// <summary>The list of zones needs no signature, so it proves no key.</summary>
     private async Task<Condition> KeyAsync(string check)
     {
-        var zones = Cloud.Zones.ListAsync(Token);
+        var zones = Cloud.Zones.ListAsync(scope.Plan.Spec.Zone, Token);
         if (await FaultOfAsync(zones) is { } unreachable)
             return Failed(check, unreachable.Message, "Check this host's network, and https://exoscalestatus.com.");
         if ((await zones).Any(zone => zone.Name == scope.Plan.Spec.Zone))

@@ -64,6 +64,8 @@ internal sealed record ApiFault(int Status, int? RetryAfter);
 internal sealed record Call(string Method, string Pattern, string Kind, IReadOnlyList<string> Ids, IQueryCollection Query, Body Body,
     string Zone)
 {
+    public bool IsSigned { get; init; }
+
     public bool IsMutation => Method != "GET";
 
     public Guid Id => IdAt(0);
@@ -92,10 +94,13 @@ internal static class Zones
     /// <summary>Format 0 had no zones, so its resources are visible in all.</summary>
     public const string Any = "";
 
+    /// <summary>Only a signed request lists it, as Exoscale does with zones that not all organisations have.</summary>
+    public const string Restricted = "es-mad-1";
+
     public static string First => All[0];
 
     public static IReadOnlyList<string> All { get; } = ["ch-gva-2", "ch-dk-2", "de-fra-1", "de-muc-1", "at-vie-1", "at-vie-2", "bg-sof-1",
-        "hr-zag-1"];
+        "hr-zag-1", Restricted];
 
     public static bool Shows(string zone, string? zoneOfResource) => zoneOfResource == zone || zoneOfResource == Any;
 

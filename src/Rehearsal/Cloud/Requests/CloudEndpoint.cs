@@ -25,7 +25,9 @@ internal sealed class CloudEndpoint(IEnumerable<IResource> resources, SignatureC
             var call = Call.Parse(request.Method, request.RouteValues["path"] as string ?? "", request.Query, body,
                 Zones.Find(request.RouteValues["zone"] as string));
             var target = context.Features.Get<IHttpRequestFeature>()!.RawTarget;
-            if (call.Pattern != Public && !signature.Accepts(request.Headers.Authorization, request.Method, target, body))
+            call = call with { IsSigned = request.Headers.Authorization.Count > 0 };
+            var isChecked = call.IsSigned || call.Pattern != Public;
+            if (isChecked && !signature.Accepts(request.Headers.Authorization, request.Method, target, body))
                 throw new Refusal(403, "Invalid request signature");
             var answer = Answer(call, SignatureCheck.KeyOf(request.Headers.Authorization), out var fault);
             if (fault is null)

@@ -16,10 +16,12 @@ internal sealed class ZoneResource(RehearsalAddresses addresses) : IResource
 {
     public IEnumerable<Route> Routes =>
     [
-        new("GET zone", _ => Json.Of(("zones", Json.Array(Zones.All.Select(n => Json.Of(
+        new("GET zone", call => Json.Of(("zones", Json.Array(Listed(call).Select(n => Json.Of(
             ("id", StableId.Of(n)), ("name", n), ("api-endpoint", n == Zones.First ? addresses.Endpoint : addresses.EndpointOf(n)),
             ("sos-endpoint", $"https://sos-{n}.exo.io"))))))),
     ];
+
+    private static IEnumerable<string> Listed(Call call) => Zones.All.Where(zone => call.IsSigned || zone != Zones.Restricted);
 }
 
 internal sealed class InstanceTypeResource : IResource

@@ -63,7 +63,7 @@ internal sealed class SpecChoices(IEnumerable<IClouds> clouds, IEnumerable<IArti
     {
         if (Cloud() is not { } cloud)
             return [];
-        var zones = await cloud.Zones.ListAsync();
+        var zones = await cloud.Zones.ListOwnAsync();
         return [.. zones.Select(zone => zone.Name).Order(StringComparer.Ordinal).Select(name => new SpecChoice(name))];
     }
 

@@ -19,7 +19,7 @@ public sealed class FirstSpecTests
             (spec.Zone, spec.Protected, spec.AddOns.Ingress, spec.AddOns.IngressElasticIp).ShouldBe((zone, true, "traefik", true));
             spec.Backup.Endpoint.ShouldMatch($"^https://sos-(?!{zone})");
             var isAbroad = !spec.Backup.Endpoint.Contains($"sos-{zone[..2]}", StringComparison.Ordinal);
-            isAbroad.ShouldBe(zone is "bg-sof-1" or "hr-zag-1");
+            isAbroad.ShouldBe(zone is "bg-sof-1" or "hr-zag-1" or "es-mad-1");
             first.Yaml.ShouldContain(isAbroad ? "another country" : "same country");
             (spec.Backup.EveryMinutes, spec.Backup.EveryHours, spec.Backup.KeepWeekly).ShouldBe((15, 24, 6));
             spec.Access.OperatorCidrs.ShouldBe(["203.0.113.7/32", "198.51.100.0/24"]);
