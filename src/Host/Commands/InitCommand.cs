@@ -19,7 +19,7 @@ internal static class InitCommand
         "Only the networks of --operator-cidr may reach the API, which gets no elastic IP.");
 
     private static readonly Option<string?> PrivateNetwork = CommonOptions.Of<string?>("--private-network", "NAME",
-        "A private network for the traffic between nodes. It cannot be added later.");
+        "A private network between the nodes. It cannot be added later, and Exoscale has deprecated them: prefer WireGuard.");
 
     private static readonly Option<string?> Bucket =
         CommonOptions.Of<string?>("--bucket", "NAME", "Production: the bucket for backups (default: NAME-backups-RANDOM).");
@@ -91,6 +91,7 @@ internal static class InitCommand
         var question = $"""
             The nodes reach each other at their public addresses.
             A private network keeps their traffic apart, and cannot be added later.
+            Exoscale has deprecated private networks, and WireGuard protects pod traffic without one.
             Name of a private network in {spec.Zone}? [none]
             """;
         return AskAsync(spec, question, answer => spec with { PrivateNetwork = IsNone(answer) ? "" : answer }, token);

@@ -21,8 +21,8 @@ internal static class NetworkCheck
             return DoctorLine.Warning(Check, PublicTraffic, "Set network.encryption to wireguard. A running cluster can switch it on.");
 
         var remedy = isBuilt
-            ? "Use TLS between your applications. Only a new cluster can get a private network, with network.private."
-            : "Name a private network in network.private now, because it cannot be added later.";
+            ? "Use TLS between your applications. Only a new cluster can get flannel with WireGuard."
+            : "Choose flannel with WireGuard now, or use TLS between your applications. Exoscale has deprecated private networks.";
         return DoctorLine.Warning(Check, PublicTraffic, remedy);
     }
 
