@@ -64,6 +64,37 @@ public sealed class FirstContactTests
         (await stage.MutationsAsync()).ByKind["instance"].ShouldBe(1);
     }
 
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData("wg", "wireguard", 3)]
+    [InlineData("wg-quick", "wireguard", 3)]
+    [InlineData("iptables-restore", "wireguard", 3)]
+    [InlineData("wg", "none", 0)]
+    public async Task The_programs_of_the_tunnel_are_vital_if_the_spec_encrypts(string program, string encryption, int exitCode)
+    {
+        await using var stage = new Stage();
+        using var bootstrap = stage.Start("bootstrap", "demo", "--spec", stage.Spec(1, 1, $"network: {{encryption: {encryption}}}"));
+        await bootstrap.NextAsync(line => line.Text.Contains("Creating instance"));
+        await stage.UntilAsync(async () => (await stage.MachinesAsync()).Count > 0);
+        (await stage.MachineAsync("demo-master-1")).Programs.Remove(program);
+
+        var ended = (await bootstrap.EndAsync()).ShouldExitWith(exitCode);
+
+        ended.Output.ShouldMatch($"The program {program} is missing on .{{1,6}}demo-master-1");
+        ended.Incidents.ShouldAllBe(incident => incident.Contains("no other machine is ordered"));
+    }
+
+    /// <summary>The simulated cloud lists Madrid only for a signed request.</summary>
+    [Theory]
+    [InlineData("doctor demo --spec SPEC")]
+    [InlineData("bootstrap demo --spec SPEC --dry-run")]
+    public async Task A_zone_that_only_some_organisations_have_is_accepted(string command)
+    {
+        await using var stage = new Stage();
+
+        await stage.SucceedAsync(command.Replace("SPEC", stage.Spec(1, 1, "zone: es-mad-1")));
+    }
+
     [Fact]
     [Trait("Length", "long")]
     public async Task Another_version_replaces_the_first_master_of_an_unfit_image()

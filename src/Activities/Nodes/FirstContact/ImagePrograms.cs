@@ -18,7 +18,7 @@ internal static class ImagePrograms
 
         var hasNodes = (await scope.NodesAsync()).Any(row => row.WasConfigured());
         var mayStop = !hasNodes && !(await scope.FootprintAsync()).IsRecovery;
-        var vital = faults.FindAll(fault => mayStop && NodePrograms.Find(fault.Program) is { IsVital: true });
+        var vital = faults.FindAll(fault => mayStop && NodePrograms.Find(fault.Program)?.IsVitalFor(scope.Plan.Spec) == true);
         if (vital.Find(fault => fault.IsTooSlow) is { } slow)
             throw new NodeException(slow.DescribeWithEffect(node.Name), isTransient: true);
 

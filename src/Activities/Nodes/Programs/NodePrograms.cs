@@ -1,4 +1,5 @@
 using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Nodes.Programs;
 
@@ -16,6 +17,11 @@ internal sealed record NodeProgram(string Name, FlatcarPackage? Package, string 
 
     /// <summary>No bootstrap can finish without it.</summary>
     public bool IsVital { get; init; }
+
+    /// <summary>No bootstrap of a cluster that encrypts pod traffic can finish without it.</summary>
+    public bool IsVitalForTunnel { get; init; }
+
+    public bool IsVitalFor(ClusterSpec spec) => IsVital || (IsVitalForTunnel && spec.Network.UsesWireGuard());
 
     public NodeProgram TriedBy(string trial, string soundOutput = "^works$") =>
         this with { Trial = trial, SoundOutput = soundOutput };
@@ -83,6 +89,9 @@ internal static class NodePrograms
 
     private static NodeProgram Vital(string name, FlatcarPackage package, string features, string effect) =>
         new(name, package, features, effect) { IsVital = true };
+
+    private static NodeProgram OfTunnel(string name, FlatcarPackage package, string features) =>
+        new(name, package, features, NoTunnel) { IsVitalForTunnel = true };
 
     private static NodeProgram Useful(string name, FlatcarPackage package, string features, string effect) =>
         new(name, package, features, effect);
@@ -209,11 +218,11 @@ internal static class NodePrograms
             .TriedBy("/usr/sbin/iptables --wait --table mangle --list-rules FORWARD", "-P FORWARD"),
         Useful("iptables-save", Iptables, "`-c`", "a firewall rule that drops traffic is not named")
             .TriedBy("iptables-save -c >/dev/null && echo works", "works$"),
-        Useful("iptables-restore", Iptables, "`--wait`, `--noflush`, the target `TCPMSS`", NoTunnel)
+        OfTunnel("iptables-restore", Iptables, "`--wait`, `--noflush`, the target `TCPMSS`")
             .TriedBy("iptables-restore --version", "iptables-restore"),
-        Useful("wg", WireGuard, "`genkey`, `show`, `set`", NoTunnel)
+        OfTunnel("wg", WireGuard, "`genkey`, `show`, `set`")
             .TriedBy("wg --version", "wireguard-tools"),
-        Useful("wg-quick", WireGuard, "`up`", NoTunnel)
+        OfTunnel("wg-quick", WireGuard, "`up`")
             .TriedBy("wg-quick --help 2>&1", "Usage"),
         Useful("networkctl", Systemd, "`reload`", "private networks cannot be attached")
             .TriedBy("networkctl --no-pager --help", "reload"),

@@ -37,7 +37,12 @@ public sealed class NodeProgramsReferenceTests
         foreach (var program in NodePrograms.All)
         {
             var package = program.Package is { } known ? $"`{known.Name}`" : "downloaded by Masterplan";
-            var vital = program.IsVital ? "yes" : "";
+            var vital = program switch
+            {
+                { IsVital: true } => "yes",
+                { IsVitalForTunnel: true } => "with WireGuard",
+                _ => "",
+            };
             page.Append($"| `{Path.GetFileName(program.Name)}` | {package} | {program.Features} | {vital} | {program.Effect} |\n");
         }
 
