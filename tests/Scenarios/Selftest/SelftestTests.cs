@@ -58,6 +58,23 @@ public sealed class SelftestTests
     }
 
     [Theory]
+    [Trait("Length", "long")]
+    [InlineData("wireguard")]
+    [InlineData("none")]
+    public async Task Pod_traffic_passes_the_tunnel_and_the_kept_cluster_is_as_its_spec_says(string encryption)
+    {
+        await using var stage = new Stage();
+        var (file, spec) = (stage.Write(""), stage.Write($"network: {{encryption: {encryption}}}\naddOns: {{volumes: false}}"));
+
+        (await stage.RunAsync("selftest", "--report", file, "--spec", spec, "--keep")).ShouldSucceed();
+
+        AnswerOf(Read(file), "wireguard").ShouldStartWith("Yes. Pods");
+        var isEncrypted = encryption == "wireguard";
+        foreach (var tunnel in (await stage.MachinesAsync()).Select(machine => machine.Network.WireGuard))
+            (tunnel.OwnKeys.Any(), tunnel.DropsPlainText).ShouldBe((isEncrypted, isEncrypted));
+    }
+
+    [Theory]
     [InlineData(FaultNames.LegacyBoot, Stages.Build, "bootMode")]
     [InlineData(FaultNames.NarrowPolicy, Stages.Account, "create-instance")]
     [InlineData(FaultNames.Quota, Stages.Account, "The quota of 'elastic-ip'")]
