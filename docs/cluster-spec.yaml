@@ -83,7 +83,7 @@ workerPools: []
 # Kubernetes itself.
 kubernetes:
   # Kubernetes version as v1.MINOR.PATCH, 1.36 to 1.38; existing clusters may have 1.35.
-  version: v1.36.5
+  version: v1.36.8
   # patch: a server installs new patch versions in the masters' maintenance window, and rolls back if health gets worse.
   # off: only `upgrade` and `patch` change the version.
   autoUpgrade: off
@@ -147,7 +147,7 @@ kubernetes:
 # Both etcd clusters: infra-etcd and kubernetes-etcd.
 etcd:
   # etcd version as v3.MINOR.PATCH, 3.6 or 3.7; 3.7 needs Kubernetes 1.37 or later.
-  version: v3.6.17
+  version: v3.6.18
 
 # The pod network.
 network:
@@ -156,9 +156,9 @@ network:
   # An existing private network of Exoscale with DHCP, over which the nodes reach each other. Empty: they use their
   # public addresses. It cannot be changed for existing clusters.
   private: ""
-  # How pod traffic between nodes is encrypted: none or wireguard. A running cluster changes it in rounds, without
-  # losing a packet.
-  encryption: none
+  # How pod traffic between nodes is encrypted: wireguard or none. A running cluster changes it in rounds, without
+  # losing a packet. Cilium needs none, which is its default in a private network.
+  encryption: wireguard
   # The pods' addresses; each node takes a /24 of it.
   podCidr: 10.244.0.0/16
   # flannel version.
@@ -174,7 +174,7 @@ network:
 operatingSystem:
   # Flatcar Container Linux version, registered as a custom template when the zone does not have it yet. With
   # operatingSystem.pinned, existing nodes get it too.
-  version: 4757.2.4
+  version: 4757.2.6
   # Address of the qcow2 image; empty takes Flatcar's own for the version.
   imageUrl: ""
   # MD5 of the image in hexadecimal, as the Exoscale API asks for it; empty reads it from the DIGESTS file beside the
@@ -223,9 +223,9 @@ addOns:
   coreDns: true
   # Resource metrics for kubectl top and autoscaling.
   metricsServer: true
-  # The ingress controller behind the workers' ports 80 and 443: nginx (F5 NGINX Ingress Controller), traefik (Ingress
-  # and the Gateway API) or none.
-  ingress: nginx
+  # The ingress controller behind the workers' ports 80 and 443: traefik (Ingress and the Gateway API), nginx (F5 NGINX
+  # Ingress Controller) or none.
+  ingress: traefik
   # A second controller that runs, but gets no requests from outside: nginx, traefik or none. It prepares a move.
   standbyIngress: none
   # A managed elastic IP that leads to ports 80 and 443 of the workers, and stays when they are replaced.
@@ -251,7 +251,7 @@ manifests: []
 charts: []
 
 # The version of Helm 4 that installs the charts. A master downloads it when it is first needed.
-helmVersion: v4.3.2
+helmVersion: v4.3.3
 
 # Where nodes download binaries and images from.
 artifacts:
@@ -344,32 +344,34 @@ backup:
   # For how many hours one backup each is kept in addition.
   keepHourly: 0
   # For how many days one backup each is kept in addition.
-  keepDaily: 0
+  keepDaily: 14
   # For how many weeks one backup each is kept in addition.
-  keepWeekly: 0
+  keepWeekly: 6
   # A bucket (S3) that gets an encrypted copy of every backup, with all that a new Masterplan needs to take over the
-  # cluster. Empty: backups are only in Masterplan's database.
+  # cluster. A new cluster on Exoscale must name one, or decline it with ''. Its keys are then only in Masterplan's
+  # database.
   bucket: ""
   # The address of the bucket's server, as in https://s3.example.org. Empty: Exoscale's object storage in the cluster's
   # zone.
   endpoint: ""
-  # The claims that get a snapshot with each full backup. The first matching entry applies.
-  volumes: []
+  # The claims that get a snapshot with each full backup. The first matching entry applies. The default is all claims,
+  # if the cluster has addOns.volumes.
+  volumes: [{namespace: '*'}]
 
 # The container images of nodes and add-ons. A cluster keeps its images until you name others or adopt newer defaults.
 images:
   # The sandbox container of every pod.
   pause: registry.k8s.io/pause:3.10.2
   # The proxy on each worker, in front of the API servers and the ingress controller.
-  haproxy: docker.io/library/haproxy:3.2.27-alpine
+  haproxy: docker.io/library/haproxy:3.2.31-alpine
   # CoreDNS.
   coreDns: registry.k8s.io/coredns/coredns:v1.14.7@sha256:7efd3c635b03efd68c4e8398fc45f0d993d0e9ab016f72c1cefb0fd6d01aa286
   # metrics-server.
-  metricsServer: registry.k8s.io/metrics-server/metrics-server:v0.9.1@sha256:9b0ba1926e1d3089673f45461c3c1416109dea33b3ba3434048defd380df329b
+  metricsServer: registry.k8s.io/metrics-server/metrics-server:v0.9.2@sha256:4d9d1c00911c693b5c17f5306c76955822a9c4b822ae6e8d37ff6829b5eadbd1
   # The ingress controller Traefik.
-  traefik: docker.io/library/traefik:v3.7.20
+  traefik: docker.io/library/traefik:v3.8.3
   # The ingress controller NGINX.
-  ingress: docker.io/nginx/nginx-ingress:5.5.4@sha256:379143154a02d16e4b7d56ad505636bdf73b2c190825ef023c803958ba5eb57c
+  ingress: docker.io/nginx/nginx-ingress:5.8.2
   # kube-network-policies.
   networkPolicies: registry.k8s.io/networking/kube-network-policies:v1.1.2@sha256:c671f98e444825d57c590c92da1b5e66070917c4d3dff1f9279775e6b73254fe
   # Cilium's agent.
@@ -397,9 +399,9 @@ images:
   # The liveness probe of the driver on each node.
   volumeNodeProbe: registry.k8s.io/sig-storage/livenessprobe:v2.18.0@sha256:c4cc074199c045dd73ab85f28897e2a32f4d6f38ffdba4f3b13b8007ccbd3570
 
-# Which of Masterplan's flags, units and configuration files the nodes get: 1 to 9. A cluster keeps its own until you
+# Which of Masterplan's flags, units and configuration files the nodes get: 1 to 10. A cluster keeps its own until you
 # name a higher one or adopt newer defaults.
-settingsVersion: 9
+settingsVersion: 10
 
 # Whether a teardown and a start with an empty cluster are refused. Masters get Exoscale's instance protection too.
 protected: false

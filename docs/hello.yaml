@@ -11,7 +11,7 @@ spec:
     spec:
       containers:
         - name: hello
-          image: docker.io/library/haproxy:3.2.27-alpine
+          image: docker.io/library/haproxy:3.2.31-alpine
           command:
             - sh
             - -c

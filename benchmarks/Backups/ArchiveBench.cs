@@ -55,7 +55,7 @@ internal static class ArchiveBench
         await host.StartAsync(CancellationToken.None);
 
         var backups = host.Services.GetRequiredService<EtcdBackups>();
-        var id = await backups.BeginAsync(MeasuredProgram.Cluster, run: "0000000000000000", version: "v1.36.5");
+        var id = await backups.BeginAsync(MeasuredProgram.Cluster, run: "0000000000000000", version: "v1.36.8");
         EtcdSnapshot[] snapshots = [Store(backups, id, EtcdCluster.Infra, 20_000), Store(backups, id, EtcdCluster.Kubernetes, bytes)];
         await backups.CompleteAsync(MeasuredProgram.Cluster, id, snapshots);
         return id;

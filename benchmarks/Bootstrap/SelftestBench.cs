@@ -57,18 +57,18 @@ internal static class SelftestBench
     {
         List<Measurement> runs =
         [
-            await program.CommandAsync($"bootstrap {Name}", SpecOf(masters: 1, "v1.36.5")),
+            await program.CommandAsync($"bootstrap {Name}", SpecOf(masters: 1, "v1.36.8")),
             await program.CommandAsync($"worker-add {Name} --workers 2"),
             await program.CommandAsync($"backup {Name}"),
             await program.CommandAsync($"undelete {Name} --namespace selftest --revert-claim data --yes"),
-            await program.CommandAsync($"upgrade {Name} --to v1.36.6"),
+            await program.CommandAsync($"upgrade {Name} --to v1.36.9"),
         ];
         await program.TimeAsync("rehearsal", "os-update");
         return
         [
             .. runs,
             await program.CommandAsync($"maintenance {Name} --now"),
-            await program.CommandAsync($"apply {Name} --yes", SpecOf(masters: 3, "v1.36.6")),
+            await program.CommandAsync($"apply {Name} --yes", SpecOf(masters: 3, "v1.36.9")),
             await program.CommandAsync($"master-replace {Name} {Name}-master-1 --yes"),
             await program.CommandAsync($"backup {Name}"),
             await program.CommandAsync($"restore {Name} --yes"),

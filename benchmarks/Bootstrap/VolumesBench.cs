@@ -41,7 +41,7 @@ internal static class VolumesBench
     private static Task<Measurement> BuildAsync(MeasuredProgram program, int volumes)
     {
         var fields = $$"""
-            backup: {keep: 1, volumes: [{namespace: default, command: [sleep, 1]}]}
+            backup: {keep: 1, keepDaily: 0, keepWeekly: 0, volumes: [{namespace: default, command: [sleep, 1]}]}
             manifests:
             - name: database
               content: |

@@ -62,7 +62,7 @@ internal static partial class SimulatedSpecs
             },
             // Its haproxy cannot reload.
             SettingsVersion = random.Chance(0.3) ? 6 : spec.SettingsVersion,
-            Network = spec.Network with { Encryption = random.Chance(0.3) ? NetworkRules.WireGuard : NetworkRules.NoEncryption },
+            Network = spec.Network with { Encryption = random.Chance(0.7) ? NetworkRules.WireGuard : NetworkRules.NoEncryption },
         };
     }
 

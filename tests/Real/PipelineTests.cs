@@ -10,7 +10,7 @@ namespace Masterplan.Real;
 public sealed class PipelineTests(RealCluster cluster) : RealTests(cluster)
 {
     /// <summary>Another name of the image that the page has.</summary>
-    private const string GoodImage = "haproxy:3.2.27-alpine";
+    private const string GoodImage = "haproxy:3.2.31-alpine";
 
     private const string BadImage = "haproxy:0.0.0-missing";
     private const int HttpError = 22;

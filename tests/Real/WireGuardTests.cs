@@ -17,6 +17,7 @@ public sealed class WireGuardTests(RealCluster cluster) : RealTests(cluster)
     public async Task Encryption_is_switched_without_a_lost_request_and_lets_no_plain_text_out()
     {
         await Cluster.BuildOnceAsync();
+        await Lab.RunAsync("bootstrap", Name, "--spec", await SpecWithAsync("none"));
         using var wire = new Wiretap();
         await ShouldShowMarkerAsync(wire);
         await TransferAsync("plain text");

@@ -18,5 +18,5 @@ spec:
       terminationGracePeriodSeconds: 1
       containers:
         - name: witness
-          image: docker.io/library/haproxy:3.2.27-alpine
+          image: docker.io/library/haproxy:3.2.31-alpine
           command: [sleep, "86399"]

@@ -27,7 +27,8 @@ public sealed class BackupCopies(
         Bucket bucket, string cluster, int keep, CancellationToken cancellationToken)
     {
         var copied = await AddAsync(Encrypted(bucket), cluster, cancellationToken);
-        await TryPruneAsync(Encrypted(bucket), cluster, new() { Keep = keep }, inUse: [], cancellationToken);
+        var onlyNewest = new BackupSpec { Keep = keep, KeepDaily = 0, KeepWeekly = 0 };
+        await TryPruneAsync(Encrypted(bucket), cluster, onlyNewest, inUse: [], cancellationToken);
         return copied;
     }
 

@@ -44,8 +44,14 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed, IMayFail
     [Output(DisplayName = "Error", Description = IMayFail.AboutError)]
     public Output<string> Error { get; set; } = default!;
 
+    /// <summary>An operation takes it besides its work.</summary>
+    internal bool IsSafeguard { get; init; }
+
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
+        if (await IsUnwantedAsync(scope))
+            return Progress.Skipped;
+
         var taken = scope.Context.GetProperty<string>(TakenProperty);
         var runs = await scope.ActiveRunsAsync();
 
@@ -66,6 +72,10 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed, IMayFail
         await VolumeBackup.FinishAsync(scope, taken);
         return Progress.Done;
     }
+
+    /// <summary>A restore or a recovery must not make its half-built cluster the newest backup.</summary>
+    private async Task<bool> IsUnwantedAsync(ClusterScope scope) =>
+        IsSafeguard && (scope.Plan.Spec.Backup.EveryHours == 0 || (await scope.FootprintAsync()).Reach == Reach.Alone);
 
     private async Task<Progress> SaveEtcdAsync(ClusterScope scope, IReadOnlyList<ActiveRun> runs)
     {
@@ -141,6 +151,9 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed, IMayFail
 
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
+        if (await IsUnwantedAsync(scope))
+            return;
+
         await scope.DescribeAsync(Effect);
         if (scope.Context.Get(BeforeRestore))
             return;

@@ -17,6 +17,19 @@ internal static class BackupPace
     /// </summary>
     private static readonly TimeSpan Slack = TimeSpan.FromMinutes(7);
 
+    /// <summary>A server checks again within this time, so a backup that is later has no server.</summary>
+    public static TimeSpan Tolerance { get; } = TimeSpan.FromHours(2);
+
+    /// <summary>Without a backup, the time counts from the cluster's creation.</summary>
+    public static TimeSpan Delay(BackupSpec spec, DateTimeOffset last, DateTimeOffset now)
+    {
+        if (spec.EveryHours == 0)
+            return TimeSpan.Zero;
+
+        var pace = spec.EveryMinutes > 0 ? TimeSpan.FromMinutes(spec.EveryMinutes) : TimeSpan.FromHours(spec.EveryHours);
+        return now - last - pace;
+    }
+
     public static DueBackup Due(BackupSpec spec, IEnumerable<EtcdBackup> backups, DateTimeOffset now)
     {
         if (spec.EveryHours == 0)

@@ -29,7 +29,7 @@ internal sealed record BoundClaim(string Namespace, string Name, JsonObject Volu
     {
         var claims = await api.ItemsAsync("/api/v1/persistentvolumeclaims", scope.CancellationToken);
         var volumes = await api.ItemsAsync(Volumes, scope.CancellationToken);
-        var entries = scope.Plan.Spec.Backup.Volumes;
+        var entries = scope.Plan.Spec.SavedVolumes();
         return
         [
             .. from claim in claims

@@ -12,6 +12,9 @@ namespace Masterplan.Activities.Etcd.Backups;
     DisplayName = "Copy to bucket")]
 public sealed class CopyBackups : ClusterActivity, IPreviewed
 {
+    /// <summary>It completes the bootstrap of a new cluster.</summary>
+    internal bool IsFirst { get; init; }
+
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var isRehearsal = scope.Context.GetRequiredService<IClouds>().IsRehearsal;
@@ -25,6 +28,8 @@ public sealed class CopyBackups : ClusterActivity, IPreviewed
             scope.Context.JournalData["Bucket"] = $"{address}";
             await UpdateAsync(scope, scope.Service<BackupCopies>().Encrypted(bucket));
             await failures.ClearAsync(scope.Cluster, scope.CancellationToken);
+            if (IsFirst)
+                scope.Warn(WhatToKeep(scope.Cluster, address));
         }
         catch (MasterplanException exception) when (exception is not OldRecordsException)
         {
@@ -59,6 +64,10 @@ public sealed class CopyBackups : ClusterActivity, IPreviewed
         if (await BackupLosses.MayPruneAsync(scope))
             await BackupLosses.ListInBucketAsync(scope);
     }
+
+    private static string WhatToKeep(string cluster, BucketAddress address) =>
+        "Keep the recovery code away from this host: `masterplan key-ring code` prints it. Nothing else opens the bucket. "
+        + $"A new host takes over with `masterplan key-ring restore` and `masterplan backup {cluster} --fetch {address}`.";
 
     private static async Task UpdateAsync(ClusterScope scope, EncryptedBucket bucket)
     {

@@ -97,7 +97,8 @@ internal sealed class EncryptedBucket(Bucket bucket, IDataProtector protector)
 
     private SecretException Undecryptable(string name) => new(
         $"'{name}' in bucket '{bucket}' could not be decrypted. "
-        + "It is damaged, or it needs another key ring than this machine's (MASTERPLAN_KEYS).");
+        + "It is damaged, or it needs another key ring than this machine's (MASTERPLAN_KEYS). "
+        + "`masterplan key-ring restore` takes a recovery code.");
 }
 
 internal sealed record ObjectVersion(string Name, string? Id);

@@ -168,7 +168,7 @@ public sealed class EtcdBackups(IDbContextFactory<ClusterDatabase> databases, IS
     }
 
     public Task PruneAsync(string cluster, int keep, CancellationToken cancellationToken = default) =>
-        PruneAsync(cluster, new BackupSpec { Keep = keep }, inUse: [], cancellationToken);
+        PruneAsync(cluster, new BackupSpec { Keep = keep, KeepDaily = 0, KeepWeekly = 0 }, inUse: [], cancellationToken);
 
     /// <summary>Returns the ids of the deleted backups.</summary>
     internal async Task<List<string>> PruneAsync(

@@ -24,7 +24,7 @@ internal static class VolumeBackup
     /// </summary>
     public static async Task<List<SavedVolume>?> BeginAsync(ClusterScope scope)
     {
-        if (scope.Plan.Spec.Backup.Volumes.Count == 0)
+        if (scope.Plan.Spec.SavedVolumes().Count == 0)
         {
             var earlier = await scope.Service<EtcdBackups>().ListAsync(scope.Cluster, scope.CancellationToken);
             return earlier.Any(backup => backup.Volumes is not null) ? [] : null;
@@ -73,7 +73,7 @@ internal static class VolumeBackup
 
     public static async Task PreviewAsync(ClusterScope scope)
     {
-        if (scope.Plan.Spec.Backup.Volumes.Count == 0 || await scope.FindApiServerAsync() is not { } api)
+        if (scope.Plan.Spec.SavedVolumes().Count == 0 || await scope.FindApiServerAsync() is not { } api)
             return;
 
         var claims = await RetainAsync(scope, api);
@@ -84,10 +84,12 @@ internal static class VolumeBackup
     /// <summary>Snapshots are incremental. Their price is assumed to be that of a disk.</summary>
     public static async Task DescribeCostAsync(ClusterScope scope)
     {
-        if (scope.Plan.Spec.Backup.Volumes.Count == 0 || await scope.FindApiServerAsync() is not { } api)
+        if (scope.Plan.Spec.SavedVolumes().Count == 0)
             return;
 
-        var claims = await CoveredAsync(scope, api);
+        // A new cluster has no claims yet.
+        var api = await scope.FindApiServerAsync();
+        var claims = api is null ? [] : await CoveredAsync(scope, api);
         var sizes = claims.Select(claim => new ResourceQuantity(claim.Volume.String("spec.capacity.storage")));
         var gib = sizes.Sum(size => size.ToInt64()) >> 30;
         var spec = scope.Plan.Spec.Backup;
@@ -112,7 +114,7 @@ internal static class VolumeBackup
     private static async Task<List<BoundClaim>> CoveredAsync(ClusterScope scope, KubernetesApi api)
     {
         var claims = await BoundClaim.ListAsync(scope, api);
-        foreach (var entry in scope.Plan.Spec.Backup.Volumes.Except(claims.Select(claim => claim.Entry)))
+        foreach (var entry in scope.Plan.Spec.SavedVolumes().Except(claims.Select(claim => claim.Entry)))
         {
             if (entry!.Identity() != VolumeBackupSpec.AllNamespaces)
                 scope.Warn($"backup.volumes: The entry '{entry.Identity()}' matches no bound claim.");

@@ -51,7 +51,7 @@ internal static class EtcdUpgrade
 
         var problem = $"etcd {wanted} needs {OldestBefore37} or later on every member, "
             + $"but '{old.Name}' runs v{old.Status!.Version}. "
-            + $"Apply {SupportedVersions.Etcd} first.";
+            + $"Apply {Pins.Etcd} first.";
         throw new ConfigurationException($"The spec of cluster '{scope.Cluster}'", "etcd.version", problem);
     }
 

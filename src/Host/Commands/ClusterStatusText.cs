@@ -117,7 +117,7 @@ internal static class ClusterStatusText
             _ => "has no address yet",
         };
         var silence = status.ApiServer is null ? ", no API server answers" : "";
-        return $"Cluster '{status.Cluster}'{cloud} is {status.Health}: Kubernetes {status.Version}, API {address}{silence}";
+        return $"Cluster '{status.Cluster}'{cloud} is {status.Verdict}: Kubernetes {status.Version}, API {address}{silence}";
     }
 
     private static string[] Row(ClusterNode node, ClusterStatus status)

@@ -9,9 +9,6 @@ namespace Masterplan.Host.Commands;
 /// <summary>The question that a terminal asks before an operation destroys something, costs money or changes the version.</summary>
 internal sealed class Confirmation(HostClient host, ParseResult parsed, Operation operation, RunInput input, CancellationToken token)
 {
-    /// <summary>Nothing is at stake in a rehearsal, so this can wait until the run has ended.</summary>
-    public string? LaterAdvice { get; private set; }
-
     private string Cluster => input.Cluster;
 
     private PlanRequest BootstrapRequest => new(
@@ -28,13 +25,7 @@ internal sealed class Confirmation(HostClient host, ParseResult parsed, Operatio
         var isInQuestion = mayAsk && operation.Consent != Consent.None;
         if (!isInQuestion && operation.StartNotice(input) is { } notice)
             await Console.Error.WriteLineAsync(notice, CancellationToken.None);
-        if (operation.Consent != Consent.Plan || (parsed.GetValue(CommonOptions.Json) && !AsksForMore))
-            return;
-
-        var known = await FindClusterAsync();
-        if (known is null && !HasSpec)
-            await AdviseOfDefaultsAsync();
-        if (known is not null && AsksForMore && !mayAsk)
+        if (operation.Consent == Consent.Plan && AsksForMore && !mayAsk && await FindClusterAsync() is not null)
             await WarnOfBootstrapAsync("/plan?onlyChanged=true");
     }
 
@@ -101,14 +92,6 @@ internal sealed class Confirmation(HostClient host, ParseResult parsed, Operatio
             // A new run is refused for the same reason. A run under way can still be rejoined.
             return null;
         }
-    }
-
-    private async Task AdviseOfDefaultsAsync()
-    {
-        if (await IsRehearsalAsync())
-            LaterAdvice = FirstSpec.AboutDefaults(Cluster);
-        else
-            await Console.Error.WriteLineAsync(FirstSpec.AboutDefaults(Cluster), CancellationToken.None);
     }
 
     private async Task<bool> IsRehearsalAsync() => (await host.GetAsync<HostView>("api/host", token)).IsRehearsal == true;

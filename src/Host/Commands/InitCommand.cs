@@ -22,7 +22,7 @@ internal static class InitCommand
         "A private network between the nodes. It cannot be added later, and Exoscale has deprecated them: prefer WireGuard.");
 
     private static readonly Option<string?> Bucket =
-        CommonOptions.Of<string?>("--bucket", "NAME", "Production: the bucket for backups (default: NAME-backups-RANDOM).");
+        CommonOptions.Of<string?>("--bucket", "NAME", "The bucket for keys and backups (default: NAME-backups-RANDOM).");
 
     public static Command Create() => CommonOptions.Create("init", "Write a short spec to NAME.yaml. Asks for the values that you omit.",
         CommonOptions.Cluster, Preset, Zone, Networks, ClosedApi, PrivateNetwork, Bucket).Running(RunAsync);
@@ -45,8 +45,6 @@ internal static class InitCommand
 
         if (Question.HasTerminal && !parsed.GetValue(CommonOptions.Json))
             spec = await AskAsync(parsed, spec, cancellationToken);
-        if (spec.Preset == FirstSpec.Trial && parsed.GetValue(Bucket) is not null)
-            throw new ConfigurationException("The option --bucket", "", "It belongs to `--preset production`.");
 
         await using (var target = new FileStream(file, FileMode.CreateNew))
             await target.WriteAsync(Encoding.UTF8.GetBytes(spec.Yaml), CancellationToken.None);
@@ -61,8 +59,8 @@ internal static class InitCommand
             var production = new FirstSpec(spec.Name) { Preset = FirstSpec.Production };
             var question = $"""
                   trial       CHF {spec.CostPerMonth,3} a month: one master and one worker
-                  production  CHF {production.CostPerMonth,3} a month: three of each, protection, backups in
-                              another zone, and a stable address for ingress
+                  production  CHF {production.CostPerMonth,3} a month: three of each, protection, frequent
+                              backups, and a stable address for ingress
                 Which cluster? [trial]
                 """;
             spec = await AskAsync(spec, question, answer => spec with { Preset = answer.ToLowerInvariant() }, token);
@@ -72,7 +70,7 @@ internal static class InitCommand
             spec = await AskAsync(spec, $"Zone? [{spec.Zone}]", answer => spec with { Zone = answer.ToLowerInvariant() }, token);
         if (spec.OperatorCidrs.Count == 0)
             spec = await AskAsync(spec, "Your public IPv4 address, for SSH? [only a rehearsal]", text => spec.WithNetworks(text), token);
-        if (spec.Preset == FirstSpec.Production && parsed.GetValue(Bucket) is null)
+        if (parsed.GetValue(Bucket) is null && (spec.Preset == FirstSpec.Production || spec.OperatorCidrs.Count > 0))
             spec = await AskAsync(spec, $"Bucket in {spec.BucketZone}? [{spec.Bucket}]", answer => spec with { Bucket = answer }, token);
         if (spec is { OperatorCidrs.Count: > 0, ClosesApi: false })
         {
@@ -136,26 +134,17 @@ internal static class InitCommand
         Console.WriteLine($"The API is open to {clients}. Clients need a certificate.");
         if (spec is { OperatorCidrs.Count: > 0, ClosesApi: false })
             Console.WriteLine("`init --closed-api` limits it to your networks.");
-        ExplainNetwork(spec, file);
-        if (spec.Preset == FirstSpec.Production)
-            Console.WriteLine($"Create the bucket '{spec.Bucket}' in {spec.BucketZone} before you build it.");
+        ExplainNetwork(spec);
+        Console.WriteLine($"Create the bucket '{spec.Bucket}' in {spec.BucketZone} before you build it on Exoscale.");
         Console.WriteLine($"Next: ./masterplan doctor {spec.Name} --spec {file}");
         Console.WriteLine($"Then: ./masterplan apply {spec.Name} --spec {file}");
     }
 
-    private static void ExplainNetwork(FirstSpec spec, string file)
+    private static void ExplainNetwork(FirstSpec spec)
     {
-        var isProduction = spec.Preset == FirstSpec.Production;
-        var isPrivate = spec.PrivateNetwork.Length > 0;
-        if (isProduction)
-            Console.WriteLine(NetworkCheck.EncryptedTraffic);
-        else if (isPrivate)
-            Console.WriteLine(NetworkCheck.PrivateTraffic(spec.PrivateNetwork));
-
-        if (isPrivate)
+        Console.WriteLine(NetworkCheck.EncryptedTraffic);
+        if (spec.PrivateNetwork.Length > 0)
             Console.WriteLine($"The network '{spec.PrivateNetwork}' must exist in {spec.Zone}, and have DHCP.");
-        else if (isProduction)
-            Console.WriteLine($"A private network cannot be added later. To use one, set network.private in {file} now.");
     }
 }
 

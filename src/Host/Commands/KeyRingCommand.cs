@@ -13,8 +13,10 @@ internal static class KeyRingCommand
     private static readonly Option<bool> Complete = CommonOptions.Of<bool>("--complete", null,
         "Encrypt everything with the new key. Copy the key ring first. Sessions and saved plans become invalid.");
 
-    public static Command Create() => new Command("key-ring", "The keys that encrypt Masterplan's secrets and backups: show, rotate.")
+    public static Command Create() => new Command("key-ring", "The keys that encrypt Masterplan's secrets and backups: show, save, rotate.")
     {
+        RecoveryCodeCommands.Code(),
+        RecoveryCodeCommands.Restore(),
         CommonOptions.Create("rotate", "Add a new key, which nothing uses until --complete.", Complete, CommonOptions.Server)
             .Running(RotateAsync),
         CommonOptions.Server,
@@ -56,7 +58,8 @@ internal static class KeyRingCommand
         if (status.NextKey is { } next)
         {
             yield return $"New:      {next}, not in use yet";
-            yield return $"Copy the key ring to its safe place and to every host now. Then run {CompleteCommand}.";
+            yield return "Keep the new recovery code of `masterplan key-ring code`, and copy the key ring to every host now. "
+                + $"Then run {CompleteCommand}.";
         }
         else if (status.SecretsWithOldKey > 0)
         {

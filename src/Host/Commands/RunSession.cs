@@ -46,10 +46,7 @@ internal sealed class RunSession(HostClient host, ParseResult parsed)
             await Console.Error.WriteLineAsync(
                 $"masterplan: run {run} was under way already. It notifies the webhook that it was started with, if any.",
                 CancellationToken.None);
-        var exitCode = await session.FollowAsync(run, isRejoined, cancellationToken);
-        if (exitCode == ExitCodes.Success && confirmation.LaterAdvice is { } advice)
-            await Console.Error.WriteLineAsync(advice, CancellationToken.None);
-        return exitCode;
+        return await session.FollowAsync(run, isRejoined, cancellationToken);
     }
 
     /// <summary>The duration of the last successful run of the same workflow.</summary>

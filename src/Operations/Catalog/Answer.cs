@@ -14,6 +14,8 @@ internal sealed record Answer(bool AcceptsAll, string? ShownPlan)
     /// <summary>The parameter or form field that sends <see cref="ShownPlan"/>.</summary>
     public const string PlanParameter = "acceptedLosses";
 
+    public const string AboutPlanParameter = "The field of this name in the plan that a person has confirmed. An outdated one is refused.";
+
     /// <summary>Every operation takes this input, whether its workflow declares it or not.</summary>
     public static OperationInput AcceptLosses { get; } =
         new("AcceptLosses", InputKind.Flag, "Accept all losses. It has no effect with a saved plan.")

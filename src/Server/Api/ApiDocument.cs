@@ -64,7 +64,7 @@ internal static class ApiDocument
         var shownPlan = new OpenApiParameter
         {
             Name = Answer.PlanParameter, In = ParameterLocation.Query, Schema = new OpenApiSchema { Type = JsonSchemaType.String },
-            Description = ScheduleEndpoints.AboutShownPlan,
+            Description = Answer.AboutPlanParameter,
         };
         var content = new Dictionary<string, IOpenApiMediaType>
         {

@@ -147,9 +147,11 @@ internal static class ClusterEndpoints
         if (status.Health == HealthVerdict.Behind)
             return cluster with { Health = status.Health, Runs = status.Runs, Notices = [status.Conditions[0].Text] };
 
+        var risks = status.Conditions.Where(condition => condition is { IsDue: true, Part: "exposure" or "backup" });
         return cluster with
         {
             Health = status.Health,
+            Notices = [.. risks.Select(risk => risk.Text), .. cluster.Notices],
             Nodes = status.Nodes.Count,
             ReadyNodes = status.Nodes.Count(node => node.IsReady),
             Runs = status.Runs,

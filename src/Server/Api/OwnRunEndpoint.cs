@@ -31,7 +31,7 @@ internal static class OwnRunEndpoint
     }
 
     public static async Task<OwnRun> StartAsync(
-        string name, OwnRunRequest request, [Description(ScheduleEndpoints.AboutShownPlan)] string? acceptedLosses, HttpContext context)
+        string name, OwnRunRequest request, [Description(Answer.AboutPlanParameter)] string? acceptedLosses, HttpContext context)
     {
         context.Concerns(name);
         var (services, token) = (context.RequestServices, context.RequestAborted);

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Masterplan.Operations.Access;
+using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Runs;
 using Masterplan.Operations.Schedules;
 using Masterplan.Server.Elsa.Requests;
@@ -9,8 +10,6 @@ namespace Masterplan.Server.Api;
 
 internal static class ScheduleEndpoints
 {
-    public const string AboutShownPlan = "The field of this name in the plan that a person has confirmed. An outdated one is refused.";
-
     public static void MapSchedules(this IEndpointRouteBuilder api)
     {
         api.MapGet("/schedules", (ScheduleBoard board, CancellationToken token) => board.ListAsync(token))
@@ -39,7 +38,7 @@ internal static class ScheduleEndpoints
 
     private static async Task<IResult> RunAsync(
         string id,
-        [Description(AboutShownPlan)] string? acceptedLosses,
+        [Description(Answer.AboutPlanParameter)] string? acceptedLosses,
         [Description("true accepts all losses.")] bool? acceptLosses,
         HttpContext context,
         SchedulePlans plans)

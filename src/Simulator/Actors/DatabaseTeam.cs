@@ -27,7 +27,7 @@ internal sealed class DatabaseTeam(Scene scene)
         spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 10Gi} } }
         """;
 
-    public bool IsCovered => scene.Plan.Spec.Backup.Volumes.Any(entry => entry.Matches(Space, labels: null));
+    public bool IsCovered => scene.Plan.Spec.SavedVolumes().Any(entry => entry.Matches(Space, labels: null));
 
     /// <summary>The one that the claim had at the last accident.</summary>
     public Guid? DamagedVolume { get; set; }

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Hooks;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Specs;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Backups;
 using Masterplan.Operations.Clusters.Certificates;
@@ -256,7 +257,7 @@ internal static class Exercises
 
     private static Exercise ApprovedRestore => new("an approved restore", [WorkflowIds.Restore], RestoreByTriggerAsync)
     {
-        Adjust = spec => spec with { Backup = spec.Backup with { Keep = 1 } },
+        Adjust = spec => spec with { Backup = spec.Backup with { Keep = 1, KeepDaily = 0, KeepWeekly = 0 } },
         PrepareAsync = BackUpEarlierAsync,
         NeedsBackup = true,
     };
@@ -279,7 +280,10 @@ internal static class Exercises
             Masters = 3,
             Hazards = [EtcdHazards.AtLastChange],
         },
-        new("a switch of WireGuard", [BootstrapFinish], Event("encryption")),
+        new("a switch of WireGuard", [BootstrapFinish], Event("encryption"))
+        {
+            Adjust = spec => spec with { Network = spec.Network with { Encryption = NetworkRules.NoEncryption } },
+        },
         new("larger disks", [WorkflowIds.Bootstrap, "bootstrap-replace-machines"], Event("spec-machines"))
         {
             Adjust = WithSpare,

@@ -44,7 +44,7 @@ internal static class SelftestExercise
         // The checks of the scene's own cluster do not apply, because there is none.
         var scene = trial.Scene;
         scene.IsEnding = true;
-        scene.Internet.Releases.Publish(KubernetesVersion.Parse(SupportedVersions.Kubernetes).Minor);
+        scene.Internet.Releases.Publish(KubernetesVersion.Parse(Pins.Kubernetes).Minor);
 
         // A simulated person leaves a command with Ctrl-C, which would cancel this one.
         await scene.Host.Services.GetRequiredService<SelftestRuns>().StartAsync(new(), CancellationToken.None);

@@ -20,6 +20,8 @@ public sealed class RealCluster : IAsyncLifetime
 
     internal Witness Witness => _witness!;
 
+    internal string IngressAddress => _addresses!.Ingress;
+
     private string Kubeconfig => Path.Combine(Lab.Cloud.Folder, "kubeconfig");
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;

@@ -63,11 +63,12 @@ public sealed class VolumesTests
         var volume = (await cloud.BlockStorage.ListAsync(Token)).ShouldHaveSingleItem();
         (volume.Size, volume.Name[..5]).ShouldBe((10, "demo-"));
 
-        (await stage.RunAsync("upgrade", "demo", "--to", "v1.36.6")).ShouldSucceed();
+        (await stage.RunAsync("upgrade", "demo", "--to", "v1.36.9")).ShouldSucceed();
         (await stage.KubectlAsync("rollout", "status", "statefulset", "database", "--timeout=120s")).ShouldSucceed();
         var node = (await stage.KubectlAsync("get", "pod", "database-0", "-o", "jsonpath={.spec.nodeName}")).ShouldSucceed().Output;
         var instance = (await cloud.Instances.ListAsync(cancellationToken: Token)).Single(instance => instance.Name == node).Id;
-        (await cloud.BlockStorage.ListAsync(Token)).ShouldHaveSingleItem().ShouldBe(volume with { Instance = new(instance) });
+        var moved = (await cloud.BlockStorage.ListAsync(Token)).ShouldHaveSingleItem();
+        (moved with { BlockStorageSnapshots = null }).ShouldBe(volume with { Instance = new(instance) });
 
         var waiter = new OperationWaiter(cloud.Operations, stage.Clock, stage.Rehearsal.Speed);
         var snapshot = (await waiter.WaitAsync(await cloud.BlockStorage.CreateSnapshotAsync(volume.Id, "by-hand", Token), "The snapshot", cancellationToken: Token)).ReferenceId;
@@ -108,11 +109,11 @@ public sealed class VolumesTests
 
         using var restore = stage.Start("restore", "demo");
         (await restore.NextAsync(line => line.Text.Contains("still uses volume", StringComparison.Ordinal))).ShouldNotBeNull();
-        (await cloud.BlockStorage.GetAsync(before.Id, Token)).ShouldBe(moved);
+        (await cloud.BlockStorage.GetAsync(before.Id, Token) with { BlockStorageSnapshots = moved.BlockStorageSnapshots }).ShouldBe(moved);
         await holder.DeleteAsync([mounted], Token);
         (await restore.EndAsync()).ShouldSucceed();
         (await stage.KubectlAsync("wait", "--for=jsonpath={.status.attached}=true", "volumeattachments", "--all", "--timeout=120s")).ShouldSucceed();
-        (await cloud.BlockStorage.GetAsync(before.Id, Token)).ShouldBe(before);
+        (await cloud.BlockStorage.GetAsync(before.Id, Token) with { BlockStorageSnapshots = null }).ShouldBe(before);
     }
 
     [Fact]

@@ -8,7 +8,7 @@ namespace Masterplan.Scenarios.Apply;
 
 public sealed class DurableApplyTests
 {
-    private const string Patched = Bare + "kubernetes: {version: v1.36.6}\n";
+    private const string Patched = Bare + "kubernetes: {version: v1.36.9}\n";
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -31,7 +31,8 @@ public sealed class DurableApplyTests
             for (var step = 0; step < 5; step++)
                 (await watcher.NextAsync(line => line["status"] == "done")).ShouldNotBeNull();
             await remote.RestartAsync(Token);
-            (await watcher.NextAsync(line => line["instance"] == run && line["activity"] == "Next")).ShouldNotBeNull();
+            if (await watcher.NextAsync(line => line["instance"] == run && line["activity"] == "Next") is null)
+                Assert.Fail($"Part {part} did not end. {await watcher.EndAsync()}");
             await remote.RestartAsync(Token);
         }
 
@@ -125,7 +126,7 @@ public sealed class DurableApplyTests
 
         (await stage.StatusOfAsync(suspended.Run)).ShouldBe("cancelled");
         (await stage.StatusAsync())["health"].ShouldBe("incomplete");
-        (await stage.RunPlainAsync("status", "demo")).Output.ShouldContain("Still to do: Upgrade to v1.36.6; Apply the spec.");
+        (await stage.RunPlainAsync("status", "demo")).Output.ShouldContain("Still to do: Upgrade to v1.36.9; Apply the spec.");
         await stage.SucceedAsync($"bootstrap demo --spec {stage.Spec()}");
         (await stage.StatusAsync())["health"].ShouldBe("healthy");
     }
@@ -157,7 +158,7 @@ public sealed class DurableApplyTests
 
         var ended = await stage.RunAsync("apply", "demo", "--spec", stage.Spec(1, 1, Patched));
 
-        ended.ShouldExitWith(15).Summary["next"].ShouldContain("still has Kubernetes v1.36.5");
+        ended.ShouldExitWith(15).Summary["next"].ShouldContain("still has Kubernetes v1.36.8");
     }
 
     [Fact]

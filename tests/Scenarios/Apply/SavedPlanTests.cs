@@ -81,7 +81,7 @@ public sealed class SavedPlanTests
         await using var stage = new Stage();
         await stage.BootstrapAsync(workers: 2);
         await stage.DeployAsync("web", 2, "volumes: [{name: tmp, emptyDir: {}}]", budget: "maxUnavailable: 2");
-        var plan = await SaveAsync(stage, stage.Spec(1, 1, Bare + "kubernetes: {version: v1.36.6}"));
+        var plan = await SaveAsync(stage, stage.Spec(1, 1, Bare + "kubernetes: {version: v1.36.9}"));
         (await File.ReadAllTextAsync(plan, Token)).ShouldContain("emptyDir");
 
         await stage.SucceedAsync($"apply demo --plan {plan}");

@@ -121,7 +121,7 @@ public sealed class BackupTests
     public async Task The_schedule_takes_backups_keeps_as_many_as_the_spec_says_and_stands_in_nobodys_way()
     {
         await using var stage = new Stage();
-        await stage.BootstrapAsync(stage.Spec(1, 1, "addOns: { coreDns: false, metricsServer: false, ingress: none, volumes: false, networkPolicies: false }\nbackup: { everyHours: 2, keep: 2 }"));
+        await stage.BootstrapAsync(stage.Spec(1, 1, "addOns: { coreDns: false, metricsServer: false, ingress: none, volumes: false, networkPolicies: false }\nbackup: { everyHours: 2, keep: 2, keepDaily: 0, keepWeekly: 0 }"));
         stage.PutBeforeLook(minute: 3);
         await stage.ServeUntilDispatchedAsync("etcd-backup", 1, Token);
         var first = (await BackupsAsync(stage)).ShouldHaveSingleItem();

@@ -74,7 +74,6 @@ public sealed class DrillTests
         (stage.Environment["MASTERPLAN_BUCKET_KEY"], stage.Environment["MASTERPLAN_BUCKET_SECRET"]) = (BucketServer.Key, BucketServer.Secret);
         var spec = stage.Spec(1, 1, $"{NoAddOns}\nbackup: {{ bucket: {name}, endpoint: '{server.Address}' }}");
         (await stage.RunAsync("bootstrap", "demo", "--spec", spec)).ShouldSucceed();
-        (await stage.RunAsync("backup", "demo")).ShouldSucceed();
         $"{Report((await stage.RunAsync("backup", "demo", "--verify")).ShouldSucceed())["bucket"]}".ShouldContain(name);
 
         using var receiver = new Receiver(stage);
@@ -98,7 +97,7 @@ public sealed class DrillTests
         (await stage.KubectlAsync("apply", "-f", stage.Write(Objects))).ShouldSucceed();
         (await stage.RunAsync("upgrade", "demo", "--to", "v1.38.0", "--rehearse")).ShouldExitWith(2).Errors.ShouldContain("skips a minor version");
 
-        var patch = Report((await stage.RunAsync("upgrade", "demo", "--to", "v1.36.9", "--rehearse")).ShouldSucceed());
+        var patch = Report((await stage.RunAsync("upgrade", "demo", "--to", "v1.36.12", "--rehearse")).ShouldSucceed());
         $"{patch["unchecked"]!.AsArray().ShouldHaveSingleItem()}".ShouldContain("none runs in the copy");
         var minor = (await stage.RunAsync("upgrade", "demo", "--to", "v1.37.1", "--rehearse")).ShouldExitWith(17);
         $"{Report(minor)["findings"]!.AsArray().ShouldHaveSingleItem()}".ShouldContain("unknown flag: --concurrent-service-syncs");

@@ -12,7 +12,7 @@ public sealed class OverviewCommandsTests
         var run = (await stage.BootstrapIntoQuotaAsync()).Run;
 
         var all = (await stage.RunPlainAsync("status")).ShouldSucceed().Output;
-        all.ShouldMatch(@"demo +incomplete +\d/5 +v1.36.5 +rehearsal +1 suspended");
+        all.ShouldMatch(@"demo +incomplete +\d/5 +v1.36.8 +rehearsal +1 suspended");
         all.ShouldContain($"Suspended: cluster-bootstrap {run}");
         (await stage.RunPlainAsync("status", "demo")).ShouldSucceed().Output.ShouldContain($"Suspended: cluster-bootstrap {run}");
 

@@ -24,7 +24,7 @@ public sealed class ServerTests
         (await remote.RunAsync("plan", "demo")).ShouldSucceed().Summary.Json.GetProperty("create").GetArrayLength().ShouldBe(0);
         (await remote.RunAsync("maintenance", "demo", "--unlock", "0123456789abcdef")).ShouldSucceed();
         (await remote.RunAsync("backup", "demo")).ShouldSucceed();
-        (await remote.RunAsync("backup", "demo", "--list")).ShouldSucceed().Lines.ShouldHaveSingleItem()["id"].ShouldNotBeEmpty();
+        (await remote.RunAsync("backup", "demo", "--list")).ShouldSucceed().Lines.Select(line => line["id"]).Distinct().Count().ShouldBe(2);
         (await remote.RunAsync("certificates", "demo")).ShouldSucceed().Lines.Select(line => line["holder"]).Distinct().Count().ShouldBe(5);
         var listed = System.Text.Json.Nodes.JsonNode.Parse((await remote.RunAsync("status")).ShouldSucceed().Output)![0]!;
         ((string?)listed["name"]).ShouldBe("demo");

@@ -27,7 +27,7 @@ public sealed class StoredSpecTests
         (await stage.RunAsync("bootstrap", "demo", "--adopt-defaults")).ShouldSucceed().Summary["changes"].ShouldNotBe("0");
         var status = (await stage.RunAsync("status", "demo")).ShouldSucceed().Summary;
         status["newerDefaults"].ShouldBe("[]");
-        status["etcd"].ShouldContain(SupportedVersions.Etcd.TrimStart('v'));
+        status["etcd"].ShouldContain(Pins.Etcd.TrimStart('v'));
     }
 
     [Fact]
@@ -36,13 +36,14 @@ public sealed class StoredSpecTests
         await using var stage = new Stage();
         var asInFormat1 = stage.Write(
             $"masters: &pool {{ count: 1, reserveBySize: false }}\nworkers: *pool\n{Few.Replace(" }", ", trafficProbe: false }")}\nsettingsVersion: 1"
-            + "\nimages: { haproxy: 'docker.io/library/haproxy:3.2.26-alpine' }");
+            + "\nimages: { haproxy: 'docker.io/library/haproxy:3.2.26-alpine' }\nnetwork: {encryption: none}\netcd: {version: v3.6.17}"
+            + "\noperatingSystem: {version: 4757.2.4}");
         (await stage.RunAsync("bootstrap", "demo", "--spec", asInFormat1)).ShouldSucceed();
         var file = stage.Spec(more: $"{Few}\nkubernetes: {{ version: v1.30.1 }}");
         Execute(stage, "UPDATE Clusters SET SpecYaml = $value, Resolved = NULL", await File.ReadAllTextAsync(file));
 
         (await stage.RunAsync("bootstrap", "demo", "--spec", file)).ShouldSucceed().Summary["changes"].ShouldBe("0");
-        (await stage.RunAsync("spec", "demo")).ShouldSucceed().Summary["spec"].ShouldContain(SupportedVersions.Kubernetes);
+        (await stage.RunAsync("spec", "demo")).ShouldSucceed().Summary["spec"].ShouldContain(Pins.Kubernetes);
         (await stage.RunAsync("bootstrap", "other", "--spec", file)).ShouldExitWith(2).Errors.ShouldContain("v1.30.1 is not supported");
         (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(masters: 2))).ShouldExitWith(2)
             .Errors.ShouldContain("masters.count");

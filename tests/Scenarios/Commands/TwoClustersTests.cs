@@ -15,9 +15,9 @@ public sealed class TwoClustersTests
         await stage.InjectAsync("etcd-full@demo");
 
         var other = (await stage.RunPlainAsync("bootstrap", "demo-2")).ShouldSucceed();
-        var check = await stage.RunPlainAsync("upgrade", "demo", "--to", "v1.36.6", "--check");
+        var check = await stage.RunPlainAsync("upgrade", "demo", "--to", "v1.36.9", "--check");
 
-        other.Errors.ShouldMatch("(?s)NGINX, which has known advisories.*init demo-2.*Traefik");
+        other.Output.ShouldContain("kubeconfig demo-2");
         (check.Output + check.Errors).ShouldContain("compact demo");
         (check.Output + check.Errors).ShouldNotContain("compact NAME");
     }
@@ -32,15 +32,15 @@ public sealed class TwoClustersTests
         await Runbook.ImportAsync(stage, await File.ReadAllTextAsync(template, TestContext.Current.CancellationToken));
 
         using var running = stage.Start(
-            "run", "Staged upgrade", "demo", "--input", "Production=prod", "--input", "Version=v1.36.6");
+            "run", "Staged upgrade", "demo", "--input", "Production=prod", "--input", "Version=v1.36.9");
         await running.NextAsync(line => line.Text.Contains("approvals approve"));
-        (await VersionAsync("demo"), await VersionAsync("prod")).ShouldBe(("v1.36.6", "v1.36.5"));
+        (await VersionAsync("demo"), await VersionAsync("prod")).ShouldBe(("v1.36.9", "v1.36.8"));
         var approval = (await stage.RunAsync("approvals")).Summary;
-        approval["subject"].ShouldBe("Upgrade prod to v1.36.6");
+        approval["subject"].ShouldBe("Upgrade prod to v1.36.9");
         (await stage.RunAsync("approvals", "approve", approval["id"])).ShouldSucceed();
 
         (await running.EndAsync()).ShouldSucceed();
-        (await VersionAsync("prod")).ShouldBe("v1.36.6");
+        (await VersionAsync("prod")).ShouldBe("v1.36.9");
 
         async Task<string> VersionAsync(string cluster) => (await stage.RunAsync("status", cluster)).Summary["version"];
     }

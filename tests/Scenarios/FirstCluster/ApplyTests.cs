@@ -47,9 +47,9 @@ public sealed class ApplyTests
         await using var stage = new Stage();
         await stage.SucceedAsync($"apply demo --spec {stage.Spec(1, 2, "")}");
 
-        await stage.SucceedAsync($"apply demo --yes --spec {stage.Spec(1, 1, "kubernetes: {version: v1.36.6}")}");
+        await stage.SucceedAsync($"apply demo --yes --spec {stage.Spec(1, 1, "kubernetes: {version: v1.36.9}")}");
 
-        await stage.ShouldHaveVersionsAsync("v1.36.6", "v1.36.6");
+        await stage.ShouldHaveVersionsAsync("v1.36.9", "v1.36.9");
     }
 
     [Theory]

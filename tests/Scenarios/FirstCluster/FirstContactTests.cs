@@ -46,7 +46,7 @@ public sealed class FirstContactTests
         (await stage.RefuseAsync($"apply demo --yes --spec {stage.Spec(1, 0, "kubernetes: {version: v1.37.1}")}")).ShouldContain("teardown");
         await stage.SucceedAsync($"apply demo --yes --spec {stage.Spec(3, 1, ApplyTests.Bare + fix)}");
         var advice = (await stage.SucceedAsync("doctor demo")).Lines.Where(line => line["status"] != "ok").Select(line => line["check"]);
-        advice.ShouldBe(["key", "bucket", "version", "network", "backup", "notifications", "schedules"]);
+        advice.ShouldBe(["key", "bucket", "backup", "notifications", "schedules"]);
     }
 
     [Fact]

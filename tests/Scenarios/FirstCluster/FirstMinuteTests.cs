@@ -12,7 +12,7 @@ public sealed class FirstMinuteTests
 
     [Fact]
     [Trait("Needs", "time")]
-    public async Task The_first_command_is_short_and_ends_with_its_advice()
+    public async Task The_first_command_is_short_and_warns_of_nothing()
     {
         await using var stage = new Stage();
 
@@ -20,7 +20,7 @@ public sealed class FirstMinuteTests
 
         (built.Lines.Count + built.Errors.Trim().Split('\n').Length).ShouldBeLessThanOrEqualTo(LongestOutput - BuildLines, built.Output);
         built.Output.ShouldNotContain("skipped");
-        built.Errors.ShouldContain("NGINX");
+        (built.Output + built.Errors).ShouldNotMatch("(?i)warning|advisories");
     }
 
     [Fact]

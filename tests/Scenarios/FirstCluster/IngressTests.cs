@@ -87,7 +87,7 @@ public sealed class IngressTests
     public async Task Contradicting_fields_are_refused_together()
     {
         await using var stage = new Stage();
-        var file = stage.Write("addOns: {standbyIngress: nginx, ingressElasticIp: true}\naccess: {ingressCidrs: [203.0.113.0/24]}");
+        var file = stage.Write("addOns: {standbyIngress: traefik, ingressElasticIp: true}\naccess: {ingressCidrs: [203.0.113.0/24]}");
 
         (await stage.RefuseAsync($"plan demo --spec {file}")).ShouldMatch("(?s)addOns.standbyIngress.*addOns.ingressElasticIp");
     }

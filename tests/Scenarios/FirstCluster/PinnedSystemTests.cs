@@ -17,7 +17,7 @@ public sealed class PinnedSystemTests
         await stage.SucceedAsPlannedAsync($"bootstrap demo --spec {Spec(stage, pinned: true)}");
 
         await stage.ShouldHaveNothingToDoAsync();
-        (await VersionsAsync(stage)).ShouldBe([$"Flatcar {SupportedVersions.OperatingSystem}", "Flatcar 4800.2.0"]);
+        (await VersionsAsync(stage)).ShouldBe([$"Flatcar {Pins.Flatcar}", "Flatcar 4800.2.0"]);
         await UpdateAsync(stage);
         (await VersionsAsync(stage)).ShouldBe(["Flatcar 4800.2.0"]);
 
@@ -27,8 +27,8 @@ public sealed class PinnedSystemTests
     }
 
     [Theory]
-    [InlineData(true, "4757.2.4")]
-    [InlineData(false, "4757.2.5")]
+    [InlineData(true, "4757.2.6")]
+    [InlineData(false, "4757.2.7")]
     public async Task A_failed_pin_causes_no_reboot_and_can_be_repeated_or_removed(bool pinned, string next)
     {
         await using var stage = new Stage();
@@ -60,7 +60,7 @@ public sealed class PinnedSystemTests
         flatcar.FinishDownload().ShouldBeTrue();
 
         (await run.EndAsync()).ShouldSucceed();
-        flatcar.AfterReboot.ShouldBe(SupportedVersions.OperatingSystem);
+        flatcar.AfterReboot.ShouldBe(Pins.Flatcar);
     }
 
     private static string[] PinRunning(Stage stage, bool pinned)

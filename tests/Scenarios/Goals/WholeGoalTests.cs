@@ -51,7 +51,7 @@ public sealed class WholeGoalTests
         await stage.SucceedAsync($"apply demo --yes --spec {stage.Write(spec.Yaml)}");
 
         await stage.SucceedAsync("backup demo");
-        await stage.SucceedAsync("upgrade demo --to v1.36.9");
+        await stage.SucceedAsync("upgrade demo --to v1.36.12");
 
         (await stage.SucceedAsync("backup demo --verify")).Summary["report"].ShouldContain("demo-backups");
     }

@@ -5,6 +5,7 @@ using Masterplan.Rehearsal.Processes;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Simulator;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Data.Sqlite;
 
 namespace Masterplan.Rehearsals.Harness;
 
@@ -73,8 +74,15 @@ public sealed partial class Stage
     /// <summary>A new small cluster called demo.</summary>
     public Task BootstrapAsync(int masters = 1, int workers = 1) => BootstrapAsync(Spec(masters, workers));
 
-    /// <summary>An unused stage gets a copy of a prepared cluster, so the spec must need no listener.</summary>
+    /// <summary>The cluster lacks its first backup, so that a test knows all backups that exist.</summary>
     public async Task BootstrapAsync(string specFile)
+    {
+        await BootstrapWithBackupAsync(specFile);
+        ForgetBackups();
+    }
+
+    /// <summary>An unused stage gets a copy of a prepared cluster, so the spec must need no listener.</summary>
+    public async Task BootstrapWithBackupAsync(string specFile)
     {
         if (Directory.Exists(Data) || Directory.Exists(Keys))
         {
@@ -213,6 +221,26 @@ public sealed partial class Stage
     private VirtualProcess NewProcess() => new(_clock, _network, ++_lastSeed);
 
     private MemoryHandler Transport() => new(_test);
+
+    /// <summary>Deletes them in the database and in the simulated buckets.</summary>
+    public void ForgetBackups()
+    {
+        ChangeDatabase("DELETE FROM Backups WHERE Cluster = 'demo'; DELETE FROM Secrets WHERE Name LIKE 'clusters/demo/backups/%'");
+
+        var buckets = new DirectoryInfo(Path.Combine(Data, "rehearsal", "buckets"));
+        var files = buckets.Exists ? buckets.GetFiles("*", SearchOption.AllDirectories) : [];
+        foreach (var file in files.Where(file => Uri.UnescapeDataString(file.FullName).Contains("clusters/demo/backups/")))
+            file.Delete();
+    }
+
+    public void ChangeDatabase(string statements)
+    {
+        using var database = new SqliteConnection($"Data Source={Path.Combine(Data, "masterplan.db")};Pooling=False");
+        database.Open();
+        using var command = database.CreateCommand();
+        command.CommandText = statements;
+        command.ExecuteNonQuery();
+    }
 
     private async Task BuildAsync(string specFile) =>
         (await RunAsync("bootstrap", "demo", "--spec", specFile)).ShouldSucceed();

@@ -8,7 +8,7 @@ public sealed class UnfinishedWorkTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData("upgrade demo --to v1.36.6", "demo-worker-2")]
+    [InlineData("upgrade demo --to v1.36.9", "demo-worker-2")]
     [InlineData("worker-add demo --workers 3", "Issue its certificates")]
     public async Task Overview_shows_a_cancelled_operation_until_it_is_repeated(string command, string step)
     {
@@ -31,7 +31,7 @@ public sealed class UnfinishedWorkTests
     }
 
     [Theory]
-    [InlineData("upgrade demo --to v1.36.6", "demo-worker-2", "backup demo", "rollback demo")]
+    [InlineData("upgrade demo --to v1.36.9", "demo-worker-2", "backup demo", "rollback demo")]
     [InlineData("worker-replace demo demo-worker-2", "Issue its certificates", "backup demo", "worker-remove demo --workers 1")]
     [InlineData("certificates demo --rotate-encryption-key", "RewriteSecrets", "bootstrap demo", "runs dismiss RUN")]
     public async Task Status_shows_a_cancelled_operation_until_it_is_settled(string command, string step, string other, string settling)

@@ -69,7 +69,7 @@ public sealed class UsageTests
     {
         await using var stage = new Stage();
         await stage.BootstrapAsync(masters);
-        var withSecret = stage.Spec(masters, more: $"addOns: {{{Few}}}");
+        var withSecret = stage.Spec(masters, more: $"addOns: {{ingress: nginx, {Few}}}");
         (await stage.RunAsync("bootstrap", "demo", "--spec", withSecret)).ShouldSucceed();
         var disk = (await stage.MachineAsync("demo-master-1")).Disk;
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);

@@ -82,10 +82,10 @@ public sealed class HooksOfOperationsTests
     {
         await using var stage = new Stage();
         var pager = await Pager.InstallAsync(stage);
-        (await stage.RunAsync("upgrade", "demo", "--to", "v1.36.6")).ShouldSucceed();
+        (await stage.RunAsync("upgrade", "demo", "--to", "v1.36.9")).ShouldSucceed();
         pager.Calls.Clear();
         pager.Refuses = _ => true;
-        (await stage.RunAsync("upgrade", "demo", "--to", "v1.36.6")).ShouldSucceed();
+        (await stage.RunAsync("upgrade", "demo", "--to", "v1.36.9")).ShouldSucceed();
 
         (await stage.RunAsync("rollback", "demo", "--yes")).ShouldSucceed();
 

@@ -29,7 +29,7 @@ public sealed class KitTemplateTests
     [Theory]
     [Trait("Length", "long")]
     [InlineData("")]
-    [InlineData("{workers: {count: 2}, network: {plugin: cilium}}")]
+    [InlineData("{workers: {count: 2}, network: {plugin: cilium, encryption: none}}")]
     [InlineData("{masters: {count: 1}, workers: {count: 8, labels: {team: shop}}, addOns: {ingress: traefik, ingressElasticIp: true, volumes: true}}")]
     public async Task The_shipped_operations_accept_their_cluster(string spec)
     {

@@ -17,7 +17,7 @@ internal static class PaletteCases
     private static readonly Dictionary<string, object[]> Values = new()
     {
         ["Node"] = ["demo-worker-1", "demo-master-1", "demo-wroker-1"],
-        ["TargetVersion"] = ["v1.36.6", "v1.37.1", "v1.38.0", "v1.35.0", "1.37"],
+        ["TargetVersion"] = ["v1.36.9", "v1.37.1", "v1.38.0", "v1.35.0", "1.37"],
         ["Backup"] = ["latest", Nonsense],
         ["Condition"] = ["Ready", Nonsense],
         ["Command"] = ["true"],

@@ -13,7 +13,7 @@ public sealed class StepOrderTests
 
     [Theory]
     [InlineData("RestoreEtcd", "Put 'Stage etcd restore' before this step")]
-    [InlineData("DrainAndUpgradeNode,node=worker-1,targetVersion=v1.37.1", "would be newer than kube-apiserver v1.36.5")]
+    [InlineData("DrainAndUpgradeNode,node=worker-1,targetVersion=v1.37.1", "would be newer than kube-apiserver v1.36.8")]
     public Task The_last_step_refuses(string steps, string refusal) => ShouldRefuseAsync(steps, refusal);
 
     [Theory]

@@ -39,7 +39,7 @@ internal sealed record LossCase(string Kind, string OperationId)
         OfSpec("Safeguard", "cluster-bootstrap", "maintenance: {freezes: [2099-12-24]}"),
         OfSpec("Workload", "cluster-bootstrap", $"manifests: [{{name: shop, content: '{Note}'}}]") with { NeedsAdmin = true },
         OfSpec("StoredObject", "cluster-bootstrap", $"manifests: [{{name: shop, deleteData: true, content: '{Space}'}}]") with { NeedsAdmin = true },
-        new("BackupHistory", "cluster-bootstrap") { NextFields = $"{Desk.Bare}\nbackup: {{keep: 1}}", Prepare = stage => stage.BackUpAsync(), Watch = SpecAsync },
+        new("BackupHistory", "cluster-bootstrap") { NextFields = $"{Desk.Bare}\nbackup: {{keep: 1, keepDaily: 0, keepWeekly: 0}}", Prepare = stage => stage.BackUpAsync(), Watch = SpecAsync },
         new("Address", "cluster-bootstrap") { Fields = WithIngressAddress, NextFields = Desk.Bare, Watch = SpecAsync },
     ];
 

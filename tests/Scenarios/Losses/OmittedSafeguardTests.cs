@@ -11,6 +11,11 @@ public sealed class OmittedSafeguardTests
 {
     private const string Closed = "access: {apiElasticIp: false, apiCidrs: [127.0.0.0/8]}";
 
+    private const string DefaultsOfEarlierReleases = """
+        UPDATE Clusters SET Resolved =
+            json_replace(Resolved, '$.defaults."network.encryption"', 'none', '$.defaults."backup.volumes"', json('[]'))
+        """;
+
     /// <summary>By the field: a spec that has the safeguard, one that omits it, and one that ends it on purpose.</summary>
     private static readonly Dictionary<string, (string On, string Omitted, string Off)> Specs = new()
     {
@@ -34,6 +39,7 @@ public sealed class OmittedSafeguardTests
         var (on, omitted, off) = Specs[field];
         await using var stage = new Stage { SaysYes = false };
         await stage.BootstrapAsync(SpecWith(stage, on));
+        stage.ChangeDatabase(DefaultsOfEarlierReleases);
 
         foreach (var command in (string[])["bootstrap", "apply"])
         {

@@ -23,7 +23,7 @@ public sealed class OrdinaryWorkTests
     public async Task Ordinary_work_needs_no_yes_for_temporary_data_and_surge_nodes()
     {
         await using var stage = new Stage { SaysYes = false };
-        await stage.BootstrapAsync(stage.Spec(workers: 2, more: $"{Desk.Bare}\nmaintenance: {{maxSurge: 1}}\nbackup: {{keep: 1}}"));
+        await stage.BootstrapAsync(stage.Spec(workers: 2, more: $"{Desk.Bare}\nmaintenance: {{maxSurge: 1}}\nbackup: {{keep: 1, keepDaily: 0, keepWeekly: 0}}"));
         await Pods.StartAsync(stage, Pods.Deployment("cache", "volumes: [{name: scratch, emptyDir: {}}]", replicas: 2));
         await Runbook.PublishAsync(stage, Runbook.Step("ForEachNode", new { role = "worker" }, Runbook.Command("true")));
         string[] commands =

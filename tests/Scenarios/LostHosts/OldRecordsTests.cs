@@ -2,6 +2,7 @@ using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Meetings;
+using Masterplan.Scenarios.Rules;
 using Masterplan.Scenarios.WorstDay;
 
 namespace Masterplan.Scenarios.LostHosts;
@@ -48,7 +49,7 @@ public sealed class OldRecordsTests : IAsyncDisposable
     [InlineData("worker-add demo --workers 2", "worker-add demo --workers 2")]
     public async Task Without_a_bucket_a_fetch_adopts_what_the_cluster_proves(string command, string note)
     {
-        await _stage.BootstrapAsync();
+        await _stage.BootstrapAsync(_stage.Spec(more: $"{Desk.Bare}\nnetwork: {{encryption: none}}"));
         await ForgetAfterwardsAsync(command);
         await ShouldBeAsync("behind");
 
@@ -58,6 +59,21 @@ public sealed class OldRecordsTests : IAsyncDisposable
         notes.ShouldContain("cannot prove");
         await ShouldBeAsync("healthy");
         await _stage.SucceedAsync("bootstrap demo");
+    }
+
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData("worker-replace demo demo-worker-1")]
+    [InlineData("worker-add demo --workers 2")]
+    public async Task After_such_a_fetch_a_bootstrap_learns_the_keys_of_new_tunnels(string command)
+    {
+        await _stage.BootstrapAsync();
+        await ForgetAfterwardsAsync(command);
+        await _stage.SucceedAsync(Fetch);
+
+        await _stage.SucceedAsync($"bootstrap demo --spec {_stage.Spec(workers: command.StartsWith("worker-add") ? 2 : 1)}");
+
+        await ShouldBeAsync("healthy");
     }
 
     [Theory]

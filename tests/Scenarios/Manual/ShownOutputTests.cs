@@ -10,7 +10,7 @@ public sealed class ShownOutputTests
     [InlineData("key: …", "key: secret", true)]
     [InlineData("14 changes", "15 changes", false)]
     [InlineData("Not done after 60 min", "Not done after 30 min", false)]
-    [InlineData("v1.36.5", "v1.36.6", false)]
+    [InlineData("v1.36.8", "v1.36.9", false)]
     [InlineData("demo-worker-1", "demo-worker-2", false)]
     [InlineData("10.0.0.11:6443", "10.0.0.12:6443", false)]
     [InlineData("healthy", "not healthy", false)]

@@ -35,7 +35,7 @@ public sealed class TaskPageTests
     {
         var page = new TaskPage(name);
         await using var stage = new Stage { SaysYes = false };
-        await stage.BootstrapAsync(stage.Write(DefaultSpec));
+        await stage.BootstrapWithBackupAsync(stage.Write(DefaultSpec));
         using var shell = new ReadersShell(stage);
 
         var (differences, text) = await TaskPage.FollowAsync(page.Parts[part], shell);

@@ -4,8 +4,8 @@ namespace Masterplan.Scenarios.Meetings;
 
 internal static class Meeting
 {
-    public const string Old = "v1.36.5";
-    public const string Patch = "v1.36.6";
+    public const string Old = "v1.36.8";
+    public const string Patch = "v1.36.9";
     public const string Minor = "v1.37.1";
 
     private const string NoAddOns = "addOns: { coreDns: false, metricsServer: false, ingress: none, volumes: false, networkPolicies: false }";

@@ -17,7 +17,7 @@ public sealed class GuardedChangeTests
         (await ApplyAsync("v3.6.10")).ShouldSucceed();
         (await ApplyAsync("v3.7.0")).ShouldExitWith(2).Errors.ShouldContain("'demo-master-1' runs v3.6.10");
 
-        foreach (var version in new[] { "v3.6.17", "v3.7.0" })
+        foreach (var version in new[] { "v3.6.18", "v3.7.0" })
         {
             var run = (await ApplyAsync(version)).ShouldSucceed().Run;
             (await stage.RunAsync("backup", "demo", "--list")).Output.ShouldContain($"-{run[..4]}");

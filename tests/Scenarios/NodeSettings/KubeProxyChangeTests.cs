@@ -9,7 +9,7 @@ namespace Masterplan.Scenarios.NodeSettings;
 /// <summary>kube-proxy runs whenever the turn of its node takes an endpoint away.</summary>
 public sealed class KubeProxyChangeTests
 {
-    private const string Upgrade = "upgrade demo --to v1.36.6";
+    private const string Upgrade = "upgrade demo --to v1.36.9";
     private const string Master = "demo-master-1";
     private const string Worker = "demo-worker-1";
 

@@ -49,7 +49,7 @@ public sealed class RegistryLoginTests
     public async Task A_mirror_can_be_filled_before_a_bootstrap_or_an_upgrade()
     {
         await using var stage = new Stage();
-        var spec = stage.Write("network: { plugin: cilium }");
+        var spec = stage.Write("network: { plugin: cilium, encryption: none}");
         var listed = (await stage.RunAsync("artifacts", "list", "demo", "--spec", spec, "--to", "v1.37.1")).ShouldSucceed().Output;
         listed.ShouldContain("quay.io/cilium/cilium:");
         listed.ShouldContain("kube-apiserver:v1.37.1");

@@ -7,7 +7,7 @@ namespace Masterplan.Scenarios.NodeSettings;
 [Trait("Needs", "system")]
 public sealed class SettingsVersionTests
 {
-    private const string WithIngress = "addOns: { coreDns: false, metricsServer: false, volumes: false, networkPolicies: false }";
+    private const string WithIngress = "addOns: { coreDns: false, metricsServer: false, ingress: nginx, volumes: false, networkPolicies: false }\nnetwork: {encryption: none}";
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 

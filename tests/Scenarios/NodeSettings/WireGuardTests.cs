@@ -9,6 +9,7 @@ public sealed class WireGuardTests
 {
     private const string AddOns = "addOns: {metricsServer: false, ingress: none, volumes: false, networkPolicies: false}";
     private const string On = AddOns + "\nnetwork: {encryption: wireguard}";
+    private const string Off = AddOns + "\nnetwork: {encryption: none}";
     private const string Worker = "demo-worker-2";
 
     private static readonly string[] Nodes = ["demo-master-1", "demo-worker-1", Worker];
@@ -18,7 +19,7 @@ public sealed class WireGuardTests
     public async Task A_running_cluster_switches_on_and_off_as_planned()
     {
         await using var stage = new Stage();
-        await stage.BootstrapAsync(stage.Spec(1, 2, AddOns));
+        await stage.BootstrapAsync(stage.Spec(1, 2, Off));
 
         var plan = await stage.ShouldRunAsPlannedAsync("--spec", stage.Spec(1, 2, On));
         RoundsOf(plan).ShouldBe(["accepts the tunnel", "sends through the tunnel", "drops plain text"]);
@@ -26,7 +27,7 @@ public sealed class WireGuardTests
         await stage.ShouldHaveNothingToDoAsync();
         (await stage.SucceedAsync("status demo")).Summary["health"].ShouldBe("healthy");
 
-        plan = await stage.ShouldRunAsPlannedAsync("--spec", stage.Spec(1, 2, AddOns + "\nnetwork: {encryption: none}"));
+        plan = await stage.ShouldRunAsPlannedAsync("--spec", stage.Spec(1, 2, Off));
         RoundsOf(plan).ShouldBe(["accepts plain text", "sends plain text", "removes the tunnel"]);
         await ShouldPassAsync(stage, Passage.PlainText, Nodes);
         (await stage.MachineAsync(Worker)).Disk.List("/etc/wireguard").ShouldBeEmpty();
@@ -103,7 +104,7 @@ public sealed class WireGuardTests
     public async Task A_node_without_WireGuard_stops_the_first_round_and_the_spec_can_go_back()
     {
         await using var stage = new Stage();
-        await stage.BootstrapAsync(stage.Spec(1, 2, AddOns));
+        await stage.BootstrapAsync(stage.Spec(1, 2, Off));
         (await stage.MachineAsync(Worker)).Programs.Remove("wg");
 
         var stopped = (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(1, 2, On))).ShouldExitWith(3);
@@ -111,7 +112,7 @@ public sealed class WireGuardTests
         stopped.Incidents.ShouldHaveSingleItem().ShouldContain("wg: command not found");
         await ShouldPassAsync(stage, Passage.PlainText, Nodes);
         await stage.SucceedAsync($"runs cancel {stopped.Run}");
-        await stage.ShouldRunAsPlannedAsync("--spec", stage.Spec(1, 2, AddOns + "\nnetwork: {encryption: none}"));
+        await stage.ShouldRunAsPlannedAsync("--spec", stage.Spec(1, 2, Off));
         (await stage.MachineAsync(Nodes[0])).Disk.List("/etc/wireguard").ShouldBeEmpty();
     }
 

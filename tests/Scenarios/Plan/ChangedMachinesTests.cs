@@ -85,7 +85,7 @@ public sealed class ChangedMachinesTests
     {
         await using var stage = new Stage();
         await stage.BootstrapAsync(masters: 3);
-        const string Versions = "etcd: {version: v3.6.18}\nnetwork: {flannelVersion: v0.28.12, cniPluginsVersion: v1.9.2}";
+        const string Versions = "etcd: {version: v3.6.19}\nnetwork: {flannelVersion: v0.28.12, cniPluginsVersion: v1.9.2}";
 
         var plan = await stage.ShouldRunAsPlannedAsync("--spec", stage.Spec(3, 1, $"{Bare}\n{Versions}"));
 

@@ -30,7 +30,7 @@ internal static class EveryOperation
         "cluster-bootstrap" or "cluster-apply" => $"--spec {spec}",
         "cluster-upgrade" => $"--to {Meeting.Minor}",
         "upgrade-rehearsal" => $"--to {Meeting.Minor} --rehearse",
-        "cluster-patch" => "--to v1.36.9",
+        "cluster-patch" => "--to v1.36.12",
         "worker-add" => "--workers 3",
         "worker-remove" => "--node demo-worker-2",
         "worker-replace" => "demo-worker-2",

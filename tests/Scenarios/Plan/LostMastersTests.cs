@@ -34,7 +34,7 @@ public sealed class LostMastersTests
         var backup = await LoseAsync(stage, masters: 1, lost: 1);
         (await stage.RunAsync("plan", "demo", "--start-empty")).ShouldSucceed().Texts("losses").ShouldHaveSingleItem().ShouldContain("starts empty");
 
-        var spec = stage.Write($"{(await stage.RunAsync("spec", "demo")).Summary["spec"]}\nbackup: {{keep: 1}}");
+        var spec = stage.Write($"{(await stage.RunAsync("spec", "demo")).Summary["spec"]}\nbackup: {{keep: 1, keepDaily: 0, keepWeekly: 0}}");
         (await stage.RunAsync("bootstrap", "demo", "--start-empty", "--spec", spec)).ShouldSucceed();
         await stage.ShouldBeAsPlannedAsync();
         (await stage.KubectlAsync("get", "configmap", "precious")).ShouldExitWith(1);

@@ -40,7 +40,7 @@ public sealed class TunedAddOnsTests
     public async Task The_namespace_of_a_removed_add_on_stays_while_it_holds_objects_of_the_user()
     {
         await using var stage = new Stage();
-        var spec = stage.Spec(1, 1, "addOns: { coreDns: false, metricsServer: false, volumes: false, networkPolicies: false }");
+        var spec = stage.Spec(1, 1, "addOns: { coreDns: false, metricsServer: false, ingress: nginx, volumes: false, networkPolicies: false }");
         await stage.BootstrapAsync(spec);
         await stage.CreateConfigMapAsync("mine", "nginx-ingress");
 

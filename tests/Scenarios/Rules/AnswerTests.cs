@@ -55,7 +55,7 @@ public sealed class AnswerTests
                 };
             },
         },
-        ["BackupHistory"] = LossCase.OfSpec("", "backup: {keep: 1}") with { Prepare = stage => stage.BackUpAsync() },
+        ["BackupHistory"] = LossCase.OfSpec("", "backup: {keep: 1, keepDaily: 0, keepWeekly: 0}") with { Prepare = stage => stage.BackUpAsync() },
         ["SecondPerson"] = new("cluster-apply", _ => new { spec = LossCase.Spec(Desk.Bare), acceptLosses = true }),
         ["LocalData"] = new("worker-replace", _ => new { node = "demo-worker-1" })
         {

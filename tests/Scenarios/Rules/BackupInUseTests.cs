@@ -9,7 +9,7 @@ namespace Masterplan.Scenarios.Rules;
 /// <summary>A backup that is in use does not expire, in any of its three places.</summary>
 public sealed class BackupInUseTests
 {
-    private const string Fields = Desk.WithVolumes + "\nsecondPerson: true\nbackup: {bucket: copies, keep: 1, volumes: [{namespace: shop}]}";
+    private const string Fields = Desk.WithVolumes + "\nsecondPerson: true\nbackup: {bucket: copies, keep: 1, keepDaily: 0, keepWeekly: 0, volumes: [{namespace: shop}]}";
 
     [Theory]
     [Trait("Length", "long")]

@@ -27,7 +27,7 @@ public sealed class OwnRunTests
         (await stage.RunAsync(Run)).ShouldExitWith(2).Errors.ShouldContain("Start the workflow for 'prod'");
 
         static JsonObject Upgrade(string cluster) =>
-            Step("RunOperation", new { cluster, operation = "cluster-upgrade", inputs = """{"version": "v1.36.6"}""" });
+            Step("RunOperation", new { cluster, operation = "cluster-upgrade", inputs = """{"version": "v1.36.9"}""" });
     }
 
     [Fact]

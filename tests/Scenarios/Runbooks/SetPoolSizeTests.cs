@@ -27,7 +27,7 @@ public sealed class SetPoolSizeTests
     public async Task A_pool_whose_remaining_workers_lack_machines_is_no_success_until_a_retry_has_launched_them()
     {
         await using var stage = new Stage();
-        (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(workers: 4, more: ""))).ShouldSucceed();
+        (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(workers: 4, more: "addOns: {ingress: nginx}"))).ShouldSucceed();
 
         // The budget of the ingress controller keeps the last worker.
         var removal = (await stage.RunAsync("worker-remove", "demo", "--workers", "0", "--yes")).ShouldExitWith(3);

@@ -15,7 +15,7 @@ public sealed class VerdictTests
             (Step("RunOperation", new { operation = "cluster-health" }), "Succeeded"),
             (Step("CheckHealth"), "Healthy"),
             (Step("WaitForApproval", new { subject = "Upgrade?" }), "Done"),
-            (Upgrade("v1.36.6"), "")));
+            (Upgrade("v1.36.9"), "")));
 
         var rejected = (await DecideAsync(stage, "reject")).ShouldExitWith(15);
 

@@ -27,7 +27,7 @@ public sealed class InterruptedRunTests
     {
         await using var stage = new Stage();
         await stage.BootstrapAsync();
-        using var upgrade = stage.Start("upgrade", "demo", "--to", "v1.36.6");
+        using var upgrade = stage.Start("upgrade", "demo", "--to", "v1.36.9");
         await upgrade.NextAsync(line => line.IsCheckpoint);
         await upgrade.KillAsync();
 

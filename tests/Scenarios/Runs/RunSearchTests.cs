@@ -10,7 +10,7 @@ public sealed class RunSearchTests
     {
         await using var stage = new Stage();
         var run = (await stage.BootstrapIntoQuotaAsync()).Run;
-        foreach (var text in new[] { SupportedVersions.Kubernetes, "demo-master-1", "demo-worker", "quota" })
+        foreach (var text in new[] { Pins.Kubernetes, "demo-master-1", "demo-worker", "quota" })
             (await stage.RunAsync("runs", "--search", text)).ShouldSucceed().Output.ShouldContain(run, customMessage: text);
         (await stage.RunAsync("runs", "--search", "demo-gpu")).ShouldSucceed().Output.ShouldNotContain(run);
     }

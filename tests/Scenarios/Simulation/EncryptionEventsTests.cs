@@ -8,7 +8,7 @@ public sealed class EncryptionEventsTests
     private const string On = "network: {encryption: wireguard}";
 
     [Theory]
-    [InlineData(1, "", "encryption; encryption", "to wireguard | bootstrap has succeeded | to none | bootstrap has succeeded")]
+    [InlineData(1, "network: {encryption: none}", "encryption; encryption", "to wireguard | bootstrap has succeeded | to none | bootstrap has succeeded")]
     [InlineData(3, On, "backup; worker-dies; master-dies; rotation", "repair has succeeded | replace has succeeded | rotation has succeeded")]
     [InlineData(3, On, "backup; masters-lost; maintenance; spec-machines", "recovery has succeeded | maintenance has succeeded")]
     [InlineData(1, On, "tunnel-lost; apply#1; encryption", "loses its WireGuard device | bootstrap has succeeded | to none")]

@@ -35,8 +35,8 @@ public sealed class EventKindTests
 
     [Theory]
     [Trait("Length", "long")]
-    [InlineData("keep: 1")]
-    [InlineData("keep: 1, everyMinutes: 15, keepHourly: 2")]
+    [InlineData("keep: 1, keepDaily: 0, keepWeekly: 0")]
+    [InlineData("keep: 1, keepDaily: 0, keepWeekly: 0, everyMinutes: 15, keepHourly: 2")]
     public Task Backups_survive_litter_a_wipe_and_a_lock_of_their_bucket(string history) => Script
         .Of(
             masters: 1,

@@ -93,7 +93,7 @@ public sealed partial class PlantedFaultTests
     [Trait("Length", "long")]
     [Trait(Breaks, "success")]
     public Task Rollback_that_changes_no_version_is_found() => ShouldBreakAsync(
-        "instead of v1.36.5", Named("the rollback of a minor version"), program => (arguments, token) =>
+        "instead of v1.36.8", Named("the rollback of a minor version"), program => (arguments, token) =>
             program([.. arguments.Select(one => one == "rollback" ? "compact" : one)], token));
 
     [Fact]

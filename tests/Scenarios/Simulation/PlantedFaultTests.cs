@@ -59,7 +59,7 @@ public sealed partial class PlantedFaultTests
     [Trait("Length", "long")]
     [Trait(Breaks, "recovery")]
     public Task Upgrade_that_leaves_out_the_workers_is_found() => ShouldBreakAsync(
-        "instead of v1.36.5, and 'demo-master-2' has the kubelet", Only("upgrade"),
+        "instead of v1.36.8, and 'demo-master-2' has the kubelet", Only("upgrade"),
         Simulating.Shipped("cluster-upgrade").Without("Workers"));
 
     [Fact]

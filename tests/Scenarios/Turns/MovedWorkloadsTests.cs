@@ -25,7 +25,7 @@ public sealed class MovedWorkloadsTests
 
         (await stage.SucceedAsync($"runs skip {stopped.Run}")).Summary["warnings"].ShouldContain("default/web");
         (await apps.WorkingAsync("web")).ShouldBe(0);
-        (await stage.StatusAsync())["nodes"].ShouldNotContain("v1.36.5");
+        (await stage.StatusAsync())["nodes"].ShouldNotContain("v1.36.8");
         await using var records = stage.Records;
         records.Documents().ShouldNotContain(name => name.Contains(stopped.Run));
     }

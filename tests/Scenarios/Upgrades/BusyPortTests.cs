@@ -9,7 +9,7 @@ namespace Masterplan.Scenarios.Upgrades;
 /// <summary>The run and the status name a port of etcd that another process holds, and that process.</summary>
 public sealed class BusyPortTests
 {
-    private const string Upgrade = "upgrade demo --to v1.36.6";
+    private const string Upgrade = "upgrade demo --to v1.36.9";
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 

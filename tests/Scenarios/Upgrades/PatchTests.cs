@@ -7,7 +7,7 @@ namespace Masterplan.Scenarios.Upgrades;
 public sealed class PatchTests
 {
     private const string NoAddOns = "addOns: { coreDns: false, metricsServer: false, ingress: none, volumes: false, networkPolicies: false }";
-    private const string Old = "v1.36.5";
+    private const string Old = "v1.36.8";
 
     /// <summary>The highest patch version that a rehearsal publishes.</summary>
     private const string New = "v1.36.20";
@@ -86,7 +86,7 @@ public sealed class PatchTests
         (await stage.KubectlAsync("rollout", "status", "statefulset", "stuck", "--timeout=120s")).ShouldSucceed();
         (await stage.KubectlAsync("patch", "pod", "stuck-0", "--type=merge", "-p", """{"metadata": {"finalizers": ["example.org/never"]}}""")).ShouldSucceed();
 
-        var ended = (await stage.RunAsync("patch", "demo", "--to", "v1.36.6")).ShouldExitWith(15);
+        var ended = (await stage.RunAsync("patch", "demo", "--to", "v1.36.9")).ShouldExitWith(15);
 
         $"{ended.Summary}".ShouldContain($"was rolled back to {Old}");
         var status = (await stage.RunAsync("status", "demo")).ShouldSucceed().Summary.Json;
@@ -102,7 +102,7 @@ public sealed class PatchTests
         await BootstrapAsync(stage, "health: { watchMinutes: 30, toleranceSeconds: 600, jobs: [{ name: smoke, image: busybox, timeoutSeconds: 3600 }] }");
         var remote = await stage.ServeAsync(Token);
 
-        using var running = remote.Start("patch", "demo", "--to", "v1.36.6");
+        using var running = remote.Start("patch", "demo", "--to", "v1.36.9");
         foreach (var step in new[] { "Before", "Rehearse", "Upgrade", "Watch" })
         {
             await running.NextAsync(line => line.Event == "Started" && line["activity"] == step);
@@ -113,7 +113,7 @@ public sealed class PatchTests
         (await running.EndAsync()).ShouldSucceed();
         (await UpgradesAsync(stage)).ShouldBe(1);
         await remote.StopAsync();
-        (await VersionAsync(stage)).ShouldBe("v1.36.6");
+        (await VersionAsync(stage)).ShouldBe("v1.36.9");
     }
 
     [Fact]
@@ -125,18 +125,18 @@ public sealed class PatchTests
         (await stage.RunAsync("bootstrap", "staging", "--spec", stage.Spec())).ShouldSucceed();
         var remote = await stage.ServeAsync(Token);
         remote.Host.Use(remote.Key!);
-        using var order = new StringContent("""{"staging": "staging", "production": "demo", "version": "v1.36.6", "watch": "2m"}""", null, "application/json");
+        using var order = new StringContent("""{"staging": "staging", "production": "demo", "version": "v1.36.9", "watch": "2m"}""", null, "application/json");
         using var started = await remote.Host.Http.PostAsync("workflows/staged-upgrade", order, Token);
         var run = $"{JsonNode.Parse(await started.Content.ReadAsStringAsync(Token))!["workflowInstanceId"]}";
 
-        var approval = await UntilAsync(remote, line => line["subject"] == "Upgrade demo to v1.36.6", "approvals");
+        var approval = await UntilAsync(remote, line => line["subject"] == "Upgrade demo to v1.36.9", "approvals");
         (await VersionAsync(stage)).ShouldBe(Old);
         await remote.RestartAsync(Token);
         (await remote.RunAsync("approvals", "approve", approval["id"])).ShouldSucceed();
 
         await UntilAsync(remote, line => line["id"] == run && line["status"] == "succeeded", "runs");
         await remote.StopAsync();
-        (await VersionAsync(stage)).ShouldBe("v1.36.6");
+        (await VersionAsync(stage)).ShouldBe("v1.36.9");
     }
 
     [Fact]
@@ -157,20 +157,20 @@ public sealed class PatchTests
         using var drill = new RepairDrill(stage);
         await drill.ListenAsync();
 
-        await stage.SucceedAsync("upgrade staging --to v1.36.6");
+        await stage.SucceedAsync("upgrade staging --to v1.36.9");
         await CheckAsync(daysLater: 0, Old);
         await stage.SucceedAsync("rollback staging");
         await CheckAsync(daysLater: 3, Old);
         await drill.CheckAsync();
-        (await drill.ExpectAsync("problem", "The patches of cluster 'demo' wait for its leader")).ShouldContain("has rejected v1.36.6");
+        (await drill.ExpectAsync("problem", "The patches of cluster 'demo' wait for its leader")).ShouldContain("has rejected v1.36.9");
 
-        await stage.SucceedAsync("upgrade staging --to v1.36.7");
+        await stage.SucceedAsync("upgrade staging --to v1.36.10");
         await CheckAsync(daysLater: 0, Old);
-        await CheckAsync(daysLater: 2, "v1.36.7");
+        await CheckAsync(daysLater: 2, "v1.36.10");
         await drill.ExpectAsync("resolved", "The patches of cluster 'demo' wait for its leader");
 
         await stage.SucceedAsync("teardown staging --yes");
-        await CheckAsync(daysLater: 0, "v1.36.7");
+        await CheckAsync(daysLater: 0, "v1.36.10");
         (await stage.RunPlainAsync("status", "demo")).Output.ShouldContain("The leader 'staging' does not exist");
         await stage.SucceedAsync($"apply demo --yes --spec {following}");
 

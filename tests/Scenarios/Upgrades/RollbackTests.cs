@@ -4,8 +4,8 @@ namespace Masterplan.Scenarios.Upgrades;
 
 public sealed class RollbackTests
 {
-    private const string Old = "v1.36.5";
-    private const string Patch = "v1.36.6";
+    private const string Old = "v1.36.8";
+    private const string Patch = "v1.36.9";
     private const string Minor = "v1.37.1";
 
     private const string OnlyNew = """

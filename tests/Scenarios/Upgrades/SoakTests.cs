@@ -4,7 +4,7 @@ namespace Masterplan.Scenarios.Upgrades;
 
 public sealed class SoakTests
 {
-    private const string Old = "v1.36.5";
+    private const string Old = "v1.36.8";
     private const string New = "v1.37.1";
     private const string Emulating = "v1.37.1 as 1.36";
 

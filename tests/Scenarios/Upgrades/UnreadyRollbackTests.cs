@@ -11,7 +11,7 @@ public sealed class UnreadyRollbackTests
     {
         await using var stage = new Stage();
         await stage.BootstrapAsync();
-        await stage.SucceedAsync("upgrade demo --to v1.36.6");
+        await stage.SucceedAsync("upgrade demo --to v1.36.9");
         (await stage.RunPlainAsync("ssh", "demo", "worker-1", "--", "systemctl", "stop", "kubelet")).ShouldSucceed();
         await stage.KubectlSucceedsAsync("wait --for=condition=Ready=Unknown node/demo-worker-1");
 

@@ -17,9 +17,9 @@ public sealed class UpgradeReviewTests
             var scene = trial.Scene;
             var review = ActivatorUtilities.CreateInstance<UpgradeReview>(scene.Host.Services);
             var units = scene.World.Nodes().First(node => !scene.IsMaster(node)).Machine.Units;
-            obstacles.Add((await review.ReadAsync(scene.Plan, "v1.36.6", default)).Obstacles);
+            obstacles.Add((await review.ReadAsync(scene.Plan, "v1.36.9", default)).Obstacles);
             await units.Stop("containerd.service");
-            obstacles.Add((await review.ReadAsync(scene.Plan, "v1.36.6", default)).Obstacles);
+            obstacles.Add((await review.ReadAsync(scene.Plan, "v1.36.9", default)).Obstacles);
             await units.StartAll(["containerd", "kubelet"], stopsFirst: false, default);
         });
 

@@ -84,7 +84,7 @@ public sealed class AutoscalerTests
         await GrowAsync(autoscaler, "gpu", 1);
         (await stage.RunAsync("worker-add", "demo", "--pool", "gpu", "--workers", "1")).ShouldSucceed();
         (await NodesAsync(stage)).ShouldContain("demo-gpu-1");
-        await stage.ShouldHaveVersionsAsync("v1.37.1 as 1.36", "v1.36.5");
+        await stage.ShouldHaveVersionsAsync("v1.37.1 as 1.36", "v1.36.8");
         await DeleteAsync(autoscaler, new() { ProviderID = await ProviderIdAsync(stage, "demo-gpu-1") });
         (await stage.RunAsync("worker-remove", "demo", "--node", "demo-gpu-1")).ShouldSucceed();
 

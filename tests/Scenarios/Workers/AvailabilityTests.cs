@@ -36,9 +36,9 @@ public sealed class AvailabilityTests
     public async Task After_an_upgrade_the_replicas_of_an_add_on_are_on_different_workers()
     {
         await using var stage = new Stage();
-        (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(1, 2, $"addOns: {{ {WithoutDns} }}"), "--speed", Stage.Speed)).ShouldSucceed();
+        (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(1, 2, $"addOns: {{ ingress: nginx, {WithoutDns} }}"), "--speed", Stage.Speed)).ShouldSucceed();
 
-        (await stage.RunAsync("upgrade", "demo", "--to", "v1.36.6")).ShouldSucceed();
+        (await stage.RunAsync("upgrade", "demo", "--to", "v1.36.9")).ShouldSucceed();
 
         var pods = await stage.KubectlAsync("get", "pods", "-n", "nginx-ingress", "-o", "jsonpath={.items[*].spec.nodeName}");
         pods.ShouldSucceed().Output.Split(' ').Distinct().ShouldBe(["demo-worker-1", "demo-worker-2"], ignoreOrder: true);

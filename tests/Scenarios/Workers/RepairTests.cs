@@ -236,7 +236,7 @@ public sealed class RepairTests
         {
             await running.NextAsync(line => line.Event == "Completed" && line["activity"] == step);
             if (step == "TakeLock")
-                (await remote.RunAsync("upgrade", "demo", "--to", "v1.36.6")).ToString().ShouldContain("worker-repair");
+                (await remote.RunAsync("upgrade", "demo", "--to", "v1.36.9")).ToString().ShouldContain("worker-repair");
             await remote.RestartAsync(Token);
         }
 

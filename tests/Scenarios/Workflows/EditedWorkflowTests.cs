@@ -27,7 +27,7 @@ public sealed class EditedWorkflowTests
     }
 
     [Theory]
-    [InlineData("cluster-upgrade", "Workers", "upgrade demo --to v1.37.1", "node 'demo-worker-1' runs v1.36.5 instead of v1.37.1")]
+    [InlineData("cluster-upgrade", "Workers", "upgrade demo --to v1.37.1", "node 'demo-worker-1' runs v1.36.8 instead of v1.37.1")]
     [InlineData("worker-remove", "RemoveNodes", "worker-remove demo --workers 1", "has 2 workers")]
     [InlineData("worker-add", "ConfigureWorkers WorkersReady", "worker-add demo --workers 3", "node 'demo-worker-3' has not joined")]
     [InlineData("cluster-backup", "BackUp", "backup demo", "cluster 'demo' has no new backup")]
@@ -49,13 +49,13 @@ public sealed class EditedWorkflowTests
         await stage.BootstrapAsync();
         await RemoveAsync(stage, "cluster-upgrade", "Workers");
 
-        var run = (await stage.RunAsync("upgrade", "demo", "--to", "v1.36.6")).ShouldExitWith(15).Run;
+        var run = (await stage.RunAsync("upgrade", "demo", "--to", "v1.36.9")).ShouldExitWith(15).Run;
 
-        (await StatusAsync()).ShouldMatch("(?s)'upgrade' stopped halfway.*is between v1.36.5 and v1.36.6");
+        (await StatusAsync()).ShouldMatch("(?s)'upgrade' stopped halfway.*is between v1.36.8 and v1.36.9");
         (await stage.RunAsync("runs", "dismiss", run)).ShouldSucceed();
         var dismissed = await StatusAsync();
         dismissed.ShouldNotContain("stopped halfway");
-        dismissed.ShouldContain("'demo-worker-1' is v1.36.5 instead of v1.36.6");
+        dismissed.ShouldContain("'demo-worker-1' is v1.36.8 instead of v1.36.9");
 
         async Task<string> StatusAsync() => (await stage.RunPlainAsync("status", "demo")).Output;
     }

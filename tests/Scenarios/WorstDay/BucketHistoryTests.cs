@@ -195,7 +195,7 @@ public sealed class BucketHistoryTests : IAsyncDisposable
     [Trait("Length", "long")]
     public async Task Between_full_backups_the_schedule_saves_only_etcd_and_its_runs_expire()
     {
-        var fields = "backup: {everyHours: 1, everyMinutes: 15, keep: 1, volumes: [{namespace: '*'}]}";
+        var fields = "backup: {everyHours: 1, everyMinutes: 15, keep: 1, keepDaily: 0, keepWeekly: 0, volumes: [{namespace: '*'}]}";
         await _stage.BootstrapAsync(_stage.Spec(more: fields));
         await _stage.KubectlSucceedsAsync($"apply -f {_stage.Write(Workloads.Database)}");
         await _stage.KubectlSucceedsAsync("rollout status statefulset database");
@@ -242,7 +242,7 @@ public sealed class BucketHistoryTests : IAsyncDisposable
 
     private string Spec(string backup) => _stage.Spec(more: $$"""
         addOns: {coreDns: false, metricsServer: false, ingress: none, volumes: false, networkPolicies: false}
-        backup: {bucket: backups, endpoint: '{{_server}}', {{backup}} }
+        backup: {bucket: backups, endpoint: '{{_server}}', keepDaily: 0, keepWeekly: 0, {{backup}} }
         """);
 
     private async Task BuildAsync(string backup)

@@ -15,6 +15,8 @@ public sealed class VolumeBackupTests
         addOns: {coreDns: false, metricsServer: false, ingress: none, networkPolicies: false}
         backup:
           keep: 2
+          keepDaily: 0
+          keepWeekly: 0
           volumes:
           - {labels: {hook: fails}, command: [sh, -c, exit 3]}
           - {namespace: shop, command: [sleep, 1]}

@@ -13,7 +13,7 @@ namespace Masterplan.Browser;
 public sealed partial class TaskTests(Chromium chromium) : BrowserTests
 {
     private const string Succeeded = "#head .state:has-text('succeeded')";
-    private const string Patch = "v1.36.6";
+    private const string Patch = "v1.36.9";
 
     private const string Report = "({ full: variables.Results.filter(one => parseInt(one.output) > 80).map(one => one.node), "
         + "down: variables.Results.filter(one => !one.succeeded).map(one => one.node) })";

@@ -23,7 +23,7 @@ public sealed class ConfirmationTests
         await stage.BootstrapAsync();
         (await stage.KubectlAsync("apply", "-f", stage.Write(Pod))).ShouldSucceed();
         (await stage.RunAsync("backup", "demo")).ShouldSucceed();
-        var backup = (await stage.RunAsync("backup", "demo", "--list")).ShouldSucceed().Summary;
+        var backup = (await stage.RunAsync("backup", "demo", "--list")).ShouldSucceed().Lines[0];
         backup["reason"].ShouldBe("manual");
         using var serving = await ServingHost.StartAsync(stage, Stage.Speed, Token);
 

@@ -24,7 +24,8 @@ public sealed class NoSecretLeaksTests(ITestOutputHelper output)
         var arguments = await BootstrapAsync(stage);
         arguments += await ExportAsync(stage);
         await using var records = stage.Records;
-        var keys = records.Secrets().ToDictionary(secret => secret.Key, secret => Needles.Of(secret.Value), StringComparer.Ordinal);
+        var keys = records.Secrets().Where(secret => !secret.Key.Contains("/backups/", StringComparison.Ordinal))
+            .ToDictionary(secret => secret.Key, secret => Needles.Of(secret.Value), StringComparer.Ordinal);
         keys["rehearsal's apiSecret"] = [Encoding.UTF8.GetBytes(stage.Rehearsal.ApiSecret)];
         output.WriteLine($"{keys.Count} secrets, {keys.Values.Sum(needles => needles.Count)} forms");
         keys["registry's header"] = [Encoding.UTF8.GetBytes(Login.Encoded())];

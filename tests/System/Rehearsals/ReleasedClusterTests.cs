@@ -23,6 +23,22 @@ public sealed class ReleasedClusterTests
     public Task Suspended_upgrade_continues_to_its_end(string release) => WithAsync(release, postgres: null, FinishUpgradeAsync);
 
     [Theory]
+    [Trait("Length", "long")]
+    [MemberData(nameof(Releases))]
+    public Task A_cluster_lists_its_exposures_until_it_adopts_the_defaults(string release) => WithAsync(release, null, async (stage, set) =>
+    {
+        await FinishUpgradeAsync(stage, set);
+        (await stage.RunAsync("plan", "demo")).ShouldSucceed().Summary["changes"].ShouldBe("[]");
+        (await stage.RunAsync("status", "demo")).Summary["conditions"].ShouldContain("exposure/network.encryption");
+
+        (await stage.RunAsync("bootstrap", "demo", "--adopt-defaults")).ShouldSucceed();
+
+        var status = (await stage.RunAsync("status", "demo")).Summary;
+        status["conditions"].ShouldNotContain("exposure/");
+        status["health"].ShouldBe("healthy");
+    });
+
+    [Theory]
     [MemberData(nameof(Releases))]
     [Trait("Length", "long")]
     public async Task Every_operation_works_afterwards_on_PostgreSQL(string release)

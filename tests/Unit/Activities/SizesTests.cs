@@ -38,7 +38,7 @@ public sealed class SizesTests
     [InlineData("maintenance: {extraReplicaMinutes: #}", 45, 46)]
     [InlineData("maintenance: {workers: {minutes: #}}", 15, 14)]
     [InlineData("maintenance: {workers: {minutes: #}}", 1440, 1441)]
-    [InlineData("backup: {keep: #}", 100, 101)]
+    [InlineData("backup: {keep: #, keepDaily: 0, keepWeekly: 0}", 100, 101)]
     [InlineData("backup: {everyHours: #}", 720, 721)]
     public void Number_in_a_spec(string spec, int limit, int past)
     {

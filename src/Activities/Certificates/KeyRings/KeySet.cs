@@ -65,6 +65,17 @@ internal sealed class KeySet(DirectoryInfo folder, IReadOnlyList<RingKey> keys)
         return Parse(xml)!;
     }
 
+    /// <summary>The file of a key of which only these facts were kept. Every release has used the same algorithm.</summary>
+    public RingKey Rebuild(RingKey key, byte[] secret)
+    {
+        var xml = Generate().Xml;
+        xml.SetAttributeValue("id", key.Id);
+        xml.SetAttributeValue(NumberAttribute, key.Number);
+        xml.SetElementValue(CreationElement, key.CreatedAt);
+        RingKey.SecretIn(xml).Value = Convert.ToBase64String(secret);
+        return Parse(xml)!;
+    }
+
     private static void InMemory(IDataProtectionBuilder builder, DirectoryInfo folder, List<XElement> elements)
     {
         builder.UseKeyRing(folder);
@@ -87,6 +98,10 @@ internal sealed record RingKey(Guid Id, int Number, DateTimeOffset CreatedAt)
 
     /// <summary>A replacement was completed with this key, perhaps on another database.</summary>
     public bool IsActivated { get; init; }
+
+    public byte[] Secret => Convert.FromBase64String(SecretIn(Xml).Value);
+
+    public static XElement SecretIn(XElement key) => key.Descendants("masterKey").Single().Element("value")!;
 
     public static string FileOf(Guid id) => $"key-{id}.xml";
 

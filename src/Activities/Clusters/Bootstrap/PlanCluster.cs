@@ -83,6 +83,7 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
         {
             context.GetService<RequiredVolumes>()?.RefuseIfMissing(clouds, name);
             await UnrecordedCluster.RefuseAsync(clouds, new(next.Spec), cancellationToken);
+            BucketChoice.Demand(clouds, next);
         }
 
         if (known?.ReadSpec().LastKnown is { SecondPerson: true } guarded && !next.Spec.SecondPerson)

@@ -28,7 +28,7 @@ internal static partial class ApplicationRules
     public static IEnumerable<ConfigurationFault> Faults(ClusterSpec spec)
     {
         if (!HelmVersion().IsMatch(spec.HelmVersion))
-            yield return new("helmVersion", $"'{spec.HelmVersion}' is not a version of Helm 4; one is {SupportedVersions.Helm}.");
+            yield return new("helmVersion", $"'{spec.HelmVersion}' is not a version of Helm 4; one is {Pins.Helm}.");
         var (entries, ordered) = (Entries(spec), InOrder(spec));
         var (names, owners) = (new HashSet<string>(StringComparer.Ordinal), new Dictionary<string, string>(StringComparer.Ordinal));
         foreach (var (path, entry) in entries)

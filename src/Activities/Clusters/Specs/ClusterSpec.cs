@@ -52,7 +52,7 @@ public sealed record ClusterSpec
 
     [Description("The version of Helm 4 that installs the charts. A master downloads it when it is first needed.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.AdminUnlessDefault)]
-    public string HelmVersion { get; init; } = SupportedVersions.Helm;
+    public string HelmVersion { get; init; } = Pins.Helm;
 
     [Description("Where nodes download binaries and images from.")]
     public ArtifactsSpec Artifacts { get; init; } = new();
@@ -80,7 +80,7 @@ public sealed record ClusterSpec
     [Description("The container images of nodes and add-ons. A cluster keeps its images until you name others or adopt newer defaults.")]
     public ImagesSpec Images { get; init; } = new();
 
-    [Description("Which of Masterplan's flags, units and configuration files the nodes get: 1 to 9. A cluster keeps its own until you "
+    [Description("Which of Masterplan's flags, units and configuration files the nodes get: 1 to 10. A cluster keeps its own until you "
         + "name a higher one or adopt newer defaults.")]
     [OnChange(ChangeEffect.UpdatesNodes, ChangedBy.Operator)]
     public int SettingsVersion { get; init; } = SettingsVersions.Newest;
@@ -93,6 +93,9 @@ public sealed record ClusterSpec
         + "Switching it off needs that person too.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.AdminToSwitchOff)]
     public bool SecondPerson { get; init; }
+
+    /// <summary>Only Exoscale's volumes have snapshots.</summary>
+    internal IReadOnlyList<VolumeBackupSpec> SavedVolumes() => AddOns.Volumes ? Backup.Volumes : [];
 
     /// <summary>Masters come first.</summary>
     public IReadOnlyList<(string Path, string Name, NodePoolSpec Pool)> Pools() =>
@@ -149,14 +152,14 @@ public sealed record BackupSpec
 
     [Description("For how many days one backup each is kept in addition.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
-    public int KeepDaily { get; init; }
+    public int KeepDaily { get; init; } = 14;
 
     [Description("For how many weeks one backup each is kept in addition.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
-    public int KeepWeekly { get; init; }
+    public int KeepWeekly { get; init; } = 6;
 
     [Description("A bucket (S3) that gets an encrypted copy of every backup, with all that a new Masterplan needs to take over the "
-        + "cluster. Empty: backups are only in Masterplan's database.")]
+        + "cluster. A new cluster on Exoscale must name one, or decline it with ''. Its keys are then only in Masterplan's database.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.Admin)]
     public string Bucket { get; init; } = "";
 
@@ -165,16 +168,17 @@ public sealed record BackupSpec
     [OnChange(ChangeEffect.NextUse, ChangedBy.Admin)]
     public string Endpoint { get; init; } = "";
 
-    [Description("The claims that get a snapshot with each full backup. The first matching entry applies.")]
-    [OnChange(ChangeEffect.NextUse, ChangedBy.Admin)]
-    public IReadOnlyList<VolumeBackupSpec> Volumes { get; init; } = [];
+    [Description("The claims that get a snapshot with each full backup. The first matching entry applies. "
+        + "The default is all claims, if the cluster has addOns.volumes.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.AdminUnlessDefault)]
+    public IReadOnlyList<VolumeBackupSpec> Volumes { get; init; } = [new() { Namespace = VolumeBackupSpec.AllNamespaces }];
 }
 
 public sealed record EtcdSpec
 {
     [Description("etcd version as v3.MINOR.PATCH, 3.6 or 3.7; 3.7 needs Kubernetes 1.37 or later.")]
     [OnChange(ChangeEffect.UpdatesNodes, ChangedBy.Operator)]
-    public string Version { get; init; } = SupportedVersions.Etcd;
+    public string Version { get; init; } = Pins.Etcd;
 }
 
 public sealed record NetworkSpec
@@ -188,10 +192,10 @@ public sealed record NetworkSpec
     [OnChange(ChangeEffect.Fixed, ChangedBy.Operator)]
     public string Private { get; init; } = "";
 
-    [Description("How pod traffic between nodes is encrypted: none or wireguard. A running cluster changes it in rounds, "
-        + "without losing a packet.")]
+    [Description("How pod traffic between nodes is encrypted: wireguard or none. A running cluster changes it in rounds, "
+        + "without losing a packet. Cilium needs none, which is its default in a private network.")]
     [OnChange(ChangeEffect.Reconfigures, ChangedBy.AdminToSwitchOff)]
-    public string Encryption { get; init; } = NetworkRules.NoEncryption;
+    public string Encryption { get; init; } = NetworkRules.WireGuard;
 
     [Description("The pods' addresses; each node takes a /24 of it.")]
     [OnChange(ChangeEffect.Fixed, ChangedBy.Operator)]
@@ -199,15 +203,15 @@ public sealed record NetworkSpec
 
     [Description("flannel version.")]
     [OnChange(ChangeEffect.UpdatesNodes, ChangedBy.Operator)]
-    public string FlannelVersion { get; init; } = SupportedVersions.Flannel;
+    public string FlannelVersion { get; init; } = Pins.Flannel;
 
     [Description("Version of the containernetworking plugins.")]
     [OnChange(ChangeEffect.UpdatesNodes, ChangedBy.Operator)]
-    public string CniPluginsVersion { get; init; } = SupportedVersions.CniPlugins;
+    public string CniPluginsVersion { get; init; } = Pins.CniPlugins;
 
     [Description("Version of flannel's own CNI plugin.")]
     [OnChange(ChangeEffect.UpdatesNodes, ChangedBy.Operator)]
-    public string FlannelCniPluginVersion { get; init; } = SupportedVersions.FlannelCniPlugin;
+    public string FlannelCniPluginVersion { get; init; } = Pins.FlannelCniPlugin;
 
     [Description("UDP port of the vxlan between nodes.")]
     [OnChange(ChangeEffect.Fixed, ChangedBy.Operator)]
@@ -217,6 +221,9 @@ public sealed record NetworkSpec
     public bool IsFlannel() => Plugin == "flannel";
 
     public bool UsesWireGuard() => Encryption == NetworkRules.WireGuard;
+
+    /// <summary>Cilium has no tunnel. Outside a private network, its spec must accept plain text explicitly.</summary>
+    internal string DefaultEncryption() => !IsFlannel() && Private.Length > 0 ? NetworkRules.NoEncryption : NetworkRules.WireGuard;
 }
 
 public sealed record OperatingSystemSpec
@@ -224,7 +231,7 @@ public sealed record OperatingSystemSpec
     [Description("Flatcar Container Linux version, registered as a custom template when the zone does not have it yet. "
         + "With operatingSystem.pinned, existing nodes get it too.")]
     [OnChange(ChangeEffect.NewNodesOnly, ChangedBy.Operator)]
-    public string Version { get; init; } = SupportedVersions.OperatingSystem;
+    public string Version { get; init; } = Pins.Flatcar;
 
     [Description("Address of the qcow2 image; empty takes Flatcar's own for the version.")]
     [OnChange(ChangeEffect.NewNodesOnly, ChangedBy.Admin)]

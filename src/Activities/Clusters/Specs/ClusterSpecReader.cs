@@ -31,6 +31,8 @@ public static class ClusterSpecReader
             binder.Faults.AddRange(unreadable.Faults);
         }
 
+        if (!binder.Written.Contains(NetworkRules.EncryptionPath))
+            spec = spec with { Network = spec.Network with { Encryption = spec.Network.DefaultEncryption() } };
         if (spec.Name.Length > 0 && name.Length > 0 && spec.Name != name)
             binder.Faults.Add(new("name", $"The file is for cluster '{spec.Name}', the command for '{name}'."));
         return new(spec.Name.Length == 0 ? spec with { Name = name } : spec, binder.Written, binder.Faults)

@@ -133,11 +133,11 @@ public static class ClusterSpecRules
             yield return new("operatingSystem.bootMode", $"'{spec.OperatingSystem.BootMode}' is not a boot mode; use uefi or legacy.");
         if (!KubernetesVersion.TryParse(spec.Kubernetes.Version, out var kubernetes))
             yield return new("kubernetes.version",
-                $"'{spec.Kubernetes.Version}' is not a version; write it as {SupportedVersions.Kubernetes}.");
+                $"'{spec.Kubernetes.Version}' is not a version; write it as {Pins.Kubernetes}.");
         else if (!SupportedVersions.Has(kubernetes))
             yield return new("kubernetes.version", $"{kubernetes} is not supported; use {SupportedVersions.Range}.");
         if (!KubernetesVersion.TryParse(spec.Etcd.Version, out var etcd))
-            yield return new("etcd.version", $"'{spec.Etcd.Version}' is not a version; write it as {SupportedVersions.Etcd}.");
+            yield return new("etcd.version", $"'{spec.Etcd.Version}' is not a version; write it as {Pins.Etcd}.");
         else if (SupportedVersions.EtcdFor(kubernetes) is var minors && !(etcd.Major == 3 && minors.Contains(etcd.Minor)))
             yield return new("etcd.version", $"{etcd} does not fit "
                 + $"Kubernetes {spec.Kubernetes.Version}; use {string.Join(" or ", minors.Select(minor => $"v3.{minor}.x"))}.");
@@ -148,9 +148,9 @@ public static class ClusterSpecRules
     {
         foreach (var (path, version, example) in new[]
         {
-            ("network.flannelVersion", spec.Network.FlannelVersion, SupportedVersions.Flannel),
-            ("network.cniPluginsVersion", spec.Network.CniPluginsVersion, SupportedVersions.CniPlugins),
-            ("network.flannelCniPluginVersion", spec.Network.FlannelCniPluginVersion, SupportedVersions.FlannelCniPlugin),
+            ("network.flannelVersion", spec.Network.FlannelVersion, Pins.Flannel),
+            ("network.cniPluginsVersion", spec.Network.CniPluginsVersion, Pins.CniPlugins),
+            ("network.flannelCniPluginVersion", spec.Network.FlannelCniPluginVersion, Pins.FlannelCniPlugin),
         })
         {
             if (!PartVersionPattern.IsMatch(version))
@@ -159,14 +159,14 @@ public static class ClusterSpecRules
 
         if (!OperatingSystemVersionPattern.IsMatch(spec.OperatingSystem.Version))
             yield return new("operatingSystem.version",
-                $"'{spec.OperatingSystem.Version}' is not a version; write it as {SupportedVersions.OperatingSystem}.");
+                $"'{spec.OperatingSystem.Version}' is not a version; write it as {Pins.Flatcar}.");
     }
 
     /// <summary>Images become parts of manifests and of containerd's configuration.</summary>
     private static IEnumerable<ConfigurationFault> Images(ClusterSpec spec) =>
         from field in SpecField.AllOf(spec)
         where field.IsImage && !ImagePattern.IsMatch(field.Text)
-        select new ConfigurationFault(field.Path, $"'{field.Text}' is not an image with its registry; one is {ImagesSpec.DefaultPause}.");
+        select new ConfigurationFault(field.Path, $"'{field.Text}' is not an image with its registry; one is {Pins.Pause}.");
 
     private static IEnumerable<ConfigurationFault> Texts(ClusterSpec spec)
     {

@@ -9,7 +9,7 @@ public sealed record KubernetesSpec
 
     [Description("Kubernetes version as v1.MINOR.PATCH, 1.36 to 1.38; existing clusters may have 1.35.")]
     [OnChange(ChangeEffect.NeedsUpgrade, ChangedBy.Operator)]
-    public string Version { get; init; } = SupportedVersions.Kubernetes;
+    public string Version { get; init; } = Pins.Kubernetes;
 
     [Description("patch: a server installs new patch versions in the masters' maintenance window, and rolls back if health gets worse. "
         + "off: only `upgrade` and `patch` change the version.")]

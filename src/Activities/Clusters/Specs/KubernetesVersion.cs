@@ -31,30 +31,9 @@ public readonly record struct KubernetesVersion(int Major, int Minor, int Patch)
     public override string ToString() => $"v{Major}.{Minor}.{Patch}";
 }
 
-/// <summary>As of December 2026.</summary>
+/// <summary>As of January 2027.</summary>
 public static class SupportedVersions
 {
-    public const string Kubernetes = "v1.36.5";
-    public const string Etcd = "v3.6.17";
-    public const string OperatingSystem = "4757.2.4";
-    public const string Flannel = "v0.28.11";
-    public const string CniPlugins = "v1.9.1";
-    public const string FlannelCniPlugin = "v1.9.1-flannel3";
-    public const string Helm = "v4.3.2";
-
-    /// <summary>
-    /// New specs name it. A spec without a version keeps the default above.
-    /// Raise it only to a release that two independent sources confirm, because no node boots without its kubelet.
-    /// These are k3s v1.36.6+k3s1, and kubeadm's pulls of registry.k8s.io/kube-apiserver:v1.36.6 in public logs.
-    /// </summary>
-    internal const string NewestPatch = "v1.36.6";
-
-    /// <summary>Installed with every Kubernetes version, although F5 tested it only up to 1.36.</summary>
-    public const string NginxIngress = "5.5.4";
-
-    /// <summary>Installed with every Kubernetes version, although upstream recommends the cluster's own minor version.</summary>
-    public const string ClusterAutoscaler = "v1.36.1";
-
     /// <summary>Support of 1.35 ends in February 2027.</summary>
     public const int OldestNewMinor = 36;
 

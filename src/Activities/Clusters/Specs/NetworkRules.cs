@@ -9,6 +9,7 @@ internal static class NetworkRules
 {
     public const string NoEncryption = "none";
     public const string WireGuard = "wireguard";
+    public const string EncryptionPath = "network.encryption";
 
     private static readonly Regex CidrPattern = new(@"^[0-9]{1,3}(\.[0-9]{1,3}){3}/[0-9]{1,2}\z");
 
@@ -22,7 +23,7 @@ internal static class NetworkRules
 
     private static IEnumerable<ConfigurationFault> Encryption(ClusterSpec spec)
     {
-        const string Path = "network.encryption";
+        const string Path = EncryptionPath;
         var network = spec.Network;
         if (network.Encryption is not (NoEncryption or WireGuard))
             yield return new(Path, $"'{network.Encryption}' is not known; use none or wireguard.");
@@ -30,9 +31,9 @@ internal static class NetworkRules
             yield break;
 
         if (network.Plugin == "cilium")
-            yield return new(Path, "Masterplan's WireGuard works only with flannel. Remove this field, or network.plugin.");
+            yield return new(Path, "WireGuard works only with flannel. To accept pod traffic in plain text, write none here.");
         if (!spec.ConnectsNodes())
-            yield return new(Path, "It needs settingsVersion 3 or later, whose security groups let the nodes reach all UDP ports.");
+            yield return new(Path, "WireGuard needs settingsVersion 3 or later, for its UDP ports. Raise it, or write none.");
         if (network.VxlanPort == WireGuardPortOf(1) || network.VxlanPort == WireGuardPortOf(2))
             yield return new(Path, $"WireGuard needs UDP port {network.VxlanPort}, which network.vxlanPort has.");
     }

@@ -4,20 +4,35 @@ namespace Masterplan.Activities.Specs;
 public sealed record NewerDefault(string Field, string Current, string Default, bool IsAdoptable)
 {
     /// <summary>What adopting it would bring, where the values alone do not say so.</summary>
-    public IReadOnlyList<string> Effects => Field == "settingsVersion" && int.TryParse(Current, out var current)
-        ? [.. SettingsVersions.Between(current, SettingsVersions.Newest)]
-        : [];
+    public IReadOnlyList<string> Effects => Field switch
+    {
+        "settingsVersion" when int.TryParse(Current, out var current) => [.. SettingsVersions.Between(current, SettingsVersions.Newest)],
+        "addOns.ingress" when Current == IngressRules.Nginx => ["Annotations differ, so move through addOns.standbyIngress."],
+        _ => [],
+    };
 
     public override string ToString() => $"{Field}: {Short(Current, Default)} -> {Short(Default, Current)}";
 
-    /// <summary>Only versions and images are adoptable. Add-ons, sizes and the like change when the user writes them.</summary>
-    internal static IReadOnlyList<NewerDefault> Find(ClusterSpec spec, Func<SpecField, bool> isWritten) =>
-    [
-        .. SpecField.AllOf(spec).Zip(SpecField.DefaultsOf(spec))
-            .Where(pair => !isWritten(pair.First) && IsOffered(spec, pair.First, pair.Second.Text))
-            .Select(pair => new NewerDefault(pair.First.Key, pair.First.Text, pair.Second.Text,
-                pair.First.IsVersion && pair.First.Path != SpecField.Kubernetes)),
-    ];
+    /// <summary>Versions, images and safeguards are adoptable. Add-ons, sizes and the like change when the user writes them.</summary>
+    internal static IReadOnlyList<NewerDefault> Find(ClusterSpec spec, Func<SpecField, bool> isWritten)
+    {
+        var fields = SpecField.AllOf(spec);
+        var keepsSettings = isWritten(fields.Single(field => field.Path == "settingsVersion"));
+        return
+        [
+            .. from pair in fields.Zip(SpecField.OffersFor(spec))
+               where !isWritten(pair.First) && IsOffered(spec, pair.First, pair.Second.Text)
+               select new NewerDefault(pair.First.Key, pair.First.Text, pair.Second.Text, MayAdopt(pair.First)),
+        ];
+
+        bool MayAdopt(SpecField field) => field.Path switch
+        {
+            SpecField.Kubernetes => false,
+            "backup.keepDaily" or "backup.keepWeekly" or "backup.volumes" => true,
+            NetworkRules.EncryptionPath => spec.ConnectsNodes() || !keepsSettings,
+            _ => field.IsVersion,
+        };
+    }
 
     private static bool IsOffered(ClusterSpec spec, SpecField field, string offered)
     {
@@ -29,6 +44,8 @@ public sealed record NewerDefault(string Field, string Current, string Default, 
         {
             // The version names the template, so it has to match the user's own image.
             "operatingSystem.version" => spec.OperatingSystem is { ImageUrl: "", ImageMd5: "", Pinned: false },
+            NetworkRules.EncryptionPath => spec.Network.IsFlannel() && spec.Network.Private.Length == 0,
+            "backup.volumes" => spec.AddOns.Volumes,
             // An upgrade skips no minor version.
             SpecField.Kubernetes => KubernetesVersion.TryParse(field.Text, out var running)
                 && KubernetesVersion.Parse(offered).Minor <= running.Minor + 1,

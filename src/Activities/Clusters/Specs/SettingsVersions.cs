@@ -6,7 +6,7 @@ namespace Masterplan.Activities.Specs;
 /// </summary>
 internal static class SettingsVersions
 {
-    public const int Newest = 9;
+    public const int Newest = 10;
 
     private static readonly (int Version, string Effect)[] Effects =
     [
@@ -27,6 +27,8 @@ internal static class SettingsVersions
         (8, "The traffic probe has an Ingress, through which health tests the controller's routing."),
         (8, "The traffic probe has a NetworkPolicy, so its tests work beside a default-deny policy."),
         (9, "The volume driver's attacher waits two minutes for an attachment, instead of 15 seconds."),
+        (10, "Traefik redirects an Ingress with TLS to HTTPS, from its next change on. This needs Kubernetes 1.36."),
+        (10, "The kubelet's files, Traefik's role and the volume driver's sidecars follow the CIS benchmark."),
     ];
 
     /// <summary>What a cluster gains between two versions, one sentence each.</summary>
@@ -64,4 +66,8 @@ internal static class SettingsVersions
     public static bool ExtendsProbe(this ClusterSpec spec) => spec.SettingsVersion >= 8;
 
     public static bool WaitsForAttachments(this ClusterSpec spec) => spec.SettingsVersion >= 9;
+
+    public static bool RedirectsToHttps(this ClusterSpec spec) => spec.SettingsVersion >= 10;
+
+    public static bool FollowsCis(this ClusterSpec spec) => spec.SettingsVersion >= 10;
 }

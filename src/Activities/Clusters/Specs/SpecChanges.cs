@@ -31,7 +31,7 @@ public static class SpecChanges
     {
         var held = SpecField.AllOf(current).ToLookup(field => field.Key, StringComparer.Ordinal);
         var paths = new List<string>();
-        foreach (var (field, ofRelease) in SpecField.AllOf(desired).Zip(SpecField.DefaultsOf(desired)))
+        foreach (var (field, ofRelease) in SpecField.AllOf(desired).Zip(SpecField.OffersFor(desired)))
         {
             // A new pool is compared with the defaults.
             var before = held[field.Key].FirstOrDefault() ?? ofRelease;

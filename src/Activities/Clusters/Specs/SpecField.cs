@@ -48,8 +48,20 @@ internal sealed record SpecField(string Path, string Key, object Owner, Property
     }
 
     /// <summary>The fields of <see cref="AllOf"/> in the same order, with the defaults of this release.</summary>
-    public static List<SpecField> DefaultsOf(ClusterSpec spec) =>
-        AllOf(new() { WorkerPools = [.. spec.WorkerPools.Select(pool => new WorkerPoolSpec { Name = pool.Name })] });
+    public static List<SpecField> DefaultsOf(ClusterSpec spec) => AllOf(new()
+    {
+        WorkerPools = [.. spec.WorkerPools.Select(pool => new WorkerPoolSpec { Name = pool.Name })],
+        Network = new() { Encryption = spec.Network.DefaultEncryption() },
+    });
+
+    /// <summary>Like <see cref="DefaultsOf"/>, with the values that an existing cluster can move to.</summary>
+    public static List<SpecField> OffersFor(ClusterSpec spec)
+    {
+        var offers = DefaultsOf(spec);
+        if (spec.AddOns.Runs(IngressRules.Traefik) && spec.Images.Traefik.Contains(":v3.7.", StringComparison.Ordinal))
+            offers.Single(field => field.Path == "images.traefik").Set(Pins.EarlierTraefik);
+        return offers;
+    }
 
     /// <summary>False for the versions and images of parts that the cluster does not have.</summary>
     public bool IsUsedBy(ClusterSpec spec)

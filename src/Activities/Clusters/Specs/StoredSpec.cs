@@ -74,6 +74,16 @@ public sealed class StoredSpec
 
     public IReadOnlyList<NewerDefault> NewerDefaults() => _isUsable ? NewerDefault.Find(_spec, IsWritten) : [];
 
+    /// <summary>The unsafe values that the user has not chosen by writing them.</summary>
+    internal IReadOnlyList<Exposure> Exposures(bool isRehearsal)
+    {
+        if (!_isUsable)
+            return [];
+
+        var written = SpecField.AllOf(_spec).Where(IsWritten).Select(field => field.Path);
+        return [.. Exposure.Of(_spec, isRehearsal).ExceptBy(written, exposure => exposure.Field)];
+    }
+
     /// <summary>The user's text with the version that the cluster runs, or every value if the text is unreadable.</summary>
     public string ToYaml() =>
         _text is null ? ToResolvedYaml() : SpecEditor.WithKubernetesVersion(_yaml, _spec.Kubernetes.Version);
@@ -168,11 +178,13 @@ public sealed class StoredSpec
         foreach (var (field, own, _) in omitted)
             field.Set(own);
         var adopted = adoptsDefaults ? NewerDefault.Find(Running(spec, _spec.Kubernetes.Version), IsNamed) : [];
+        var offers = SpecField.OffersFor(spec);
         foreach (var (field, _, ofRelease) in omitted)
         {
-            var isFirstUse = field.IsUsedBy(spec) && !field.IsUsedBy(_spec) && LastKnown is not null;
-            if (isFirstUse || adopted.Any(newer => newer.IsAdoptable && newer.Field == field.Key))
+            if (field.IsUsedBy(spec) && !field.IsUsedBy(_spec) && LastKnown is not null)
                 field.Set(ofRelease);
+            else if (adopted.Any(newer => newer.IsAdoptable && newer.Field == field.Key))
+                field.Set(offers.First(offer => offer.Key == field.Key).Value);
         }
 
         var current = SpecField.AllOf(_spec).ToLookup(field => field.Key, StringComparer.Ordinal);

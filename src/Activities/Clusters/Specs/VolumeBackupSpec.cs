@@ -32,7 +32,8 @@ public sealed record VolumeBackupSpec : SpecItem
 
     internal static IEnumerable<ConfigurationFault> FaultsOf(ClusterSpec spec)
     {
-        if (spec.Backup.Volumes.Count > 0 && !spec.AddOns.Volumes)
+        var choosesClaims = spec.Backup.Volumes.Any(entry => entry.Identity() != AllNamespaces || entry.Command.Count > 0);
+        if (choosesClaims && !spec.AddOns.Volumes)
             yield return new("backup.volumes", "Snapshots need addOns.volumes: true.");
 
         foreach (var (index, entry) in spec.Backup.Volumes.Index())

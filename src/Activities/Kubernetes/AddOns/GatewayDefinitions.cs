@@ -12,21 +12,21 @@ namespace Masterplan.Activities.AddOns;
 /// </summary>
 internal static class GatewayDefinitions
 {
-    private const string Release = "v1.6.1";
+    private const string Release = "v1.7.1";
     private const string Group = "gateway.networking.k8s.io";
 
     private static readonly (string Plural, string Sha256)[] Files =
     [
-        ("backendtlspolicies", "0d48c9e4b53dd9510cf615b9b1192d9d7afb07a1cc0498c9515627cb1c075419"),
-        ("gatewayclasses", "53710048ba26f8620eed59d5e51b157ecf040daf5c6eef31a4b991e0808c4be5"),
-        ("gateways", "25b885f5870b8fff1ae82efa2628b2761cef3745900c2aecf8fb76629a01255a"),
-        ("grpcroutes", "53a8d029da8f07e55d3fa58a5cf6de5950dab19fbb8d6a8082fb5e51ca5ef6fc"),
-        ("httproutes", "a424a0d6c953b162e71d1d97bb7e75012d8f1ac264e7274f2763d1b96ab39852"),
-        ("listenersets", "bf4d4b02564999b2558b96e31465129895db9b3a8adfb90adb9c80eac52a3a70"),
-        ("referencegrants", "8c645e9333cfa67790cc2a53e0c00076f88b2bd4230d2b49688c78bc34f9b2c3"),
-        ("tcproutes", "d5104d0cf30e924f5e3c9e2e76abd46876401c34ca33b9e79321523eee78c7f6"),
-        ("tlsroutes", "bb8b67926e5d9652cbfd2e19063b7c1d9e78806c9dd671608f57baef2f2e3bbb"),
-        ("udproutes", "4b80684c2bf8ef4b0a2a3ab45164ac9f96258fc69912645ff50ced595b0aa6de"),
+        ("backendtlspolicies", "27dd981c137669da8b56a0ecff28eadc71a05f79c4a57f422d0fede1cf3d867c"),
+        ("gatewayclasses", "4f2f4356ac1af63122f4db3eb272ff0f8cfda108b1019d22b098cad15f26df60"),
+        ("gateways", "3a90e25646561c70152e456e02561231ddd2958beea3976de54c6527b43b7bb1"),
+        ("grpcroutes", "f29a23e28dd6b7979d9f623d92a0df34ca57df05ab7975d6cd6cd5192647e267"),
+        ("httproutes", "2aea983654494e1e83a61c8550dfe73d8c02c8e30d4a263f31ba2005f2d9c50f"),
+        ("listenersets", "b0b73b65dfebc46bfe7b51f146d0628882df72c8db2fe25292ff4ae67031f898"),
+        ("referencegrants", "85ef1de386cc2b89ed80673ce860e389274ab5c40f912939eb6d05a42fa6a1f5"),
+        ("tcproutes", "1b89e7ccedd020da6d5fed6cd50adb8bda0738b847f3da4a0c6f242a1c8affe0"),
+        ("tlsroutes", "bc7d19f45de7e1ef4a59dcdf6879333398b736f180072103063d2f8ca5368a07"),
+        ("udproutes", "992f14e7473781a74dff5ac7e686ad14a4ba427475f0ac6b79419f563ecc7f5b"),
     ];
 
     public static IEnumerable<string> Urls(ClusterSpec spec) =>

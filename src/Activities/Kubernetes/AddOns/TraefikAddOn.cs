@@ -65,11 +65,18 @@ internal sealed record TraefikAddOn() : AddOn(IngressRules.Traefik, "the ingress
             : $"Traefik is not ready on '{lacking}'{await WaitForAddOns.WhyAsync(scope, api, set)}";
     }
 
-    protected override string? TextOf(string placeholder, AddOnValues values) =>
-        placeholder == "healthPath" ? HealthPath : null;
+    protected override string? TextOf(string placeholder, AddOnValues values) => placeholder switch
+    {
+        "healthPath" => HealthPath,
+        "redirected" => HttpsRedirect.Pattern,
+        _ => null,
+    };
 
     protected override void Adjust(List<JsonObject> objects, AddOnValues values)
     {
+        HttpsRedirect.Adjust(objects, values.Spec);
+        if (!values.Spec.FollowsCis())
+            GrantAllGatewayKinds(objects);
         if (values.Spec.RoutesStrictly())
         {
             foreach (var flag in StrictRouting)
@@ -81,6 +88,13 @@ internal sealed record TraefikAddOn() : AddOn(IngressRules.Traefik, "the ingress
 
         objects.RemoveAll(item => (string?)item["kind"] == "Service");
         IngressHandover.MarkStandby(objects);
+    }
+
+    private static void GrantAllGatewayKinds(List<JsonObject> objects)
+    {
+        var rules = objects.Single(item => (string?)item["kind"] == "ClusterRole")["rules"]!.AsArray();
+        rules[^2]!["resources"] = new JsonArray("*");
+        rules[^1]!["resources"] = new JsonArray("*/status");
     }
 
     private static JsonArray ArgumentsOf(IEnumerable<JsonObject> objects)

@@ -47,13 +47,23 @@ internal sealed record VolumesAddOn() : AddOn(AddOnManifests.Volumes, "the volum
     {
         if (!values.Spec.OffersKeptVolumes())
             objects.RemoveAll(item => (string?)item["reclaimPolicy"] == "Retain");
+
+        var containers = objects.SelectMany(item => item.Fields("spec.template.spec.containers")).ToList();
+        if (values.Spec.FollowsCis())
+            containers.ForEach(container => container!["securityContext"] ??= WithoutPrivileges());
         if (values.Spec.WaitsForAttachments())
             return;
 
-        var containers = objects.SelectMany(item => item.Fields("spec.template.spec.containers"));
         var attacher = containers.Single(container => $"{container?["name"]}" == "csi-attacher")!;
         attacher["args"]!.AsArray().RemoveAll(flag => $"{flag}".StartsWith("--timeout=", StringComparison.Ordinal));
     }
+
+    /// <summary>For the sidecars. They share the driver's socket as its owner, root.</summary>
+    private static JsonObject WithoutPrivileges() => new()
+    {
+        ["allowPrivilegeEscalation"] = false,
+        ["capabilities"] = new JsonObject { ["drop"] = new JsonArray("ALL") },
+    };
 
     private static VolumeKey? KeyOf(ClusterScope scope) => scope.Secrets.FindVolumeKey(scope.Cluster);
 

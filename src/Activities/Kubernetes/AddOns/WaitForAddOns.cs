@@ -1,4 +1,6 @@
+using k8s.Models;
 using Masterplan.Activities.AddOns;
+using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Steps;
@@ -30,7 +32,11 @@ public sealed class WaitForAddOns : ClusterActivity, IPreviewed
         }
 
         if (waiting.Count > 0)
+        {
+            await RemoveLeftCordonsAsync(scope, api);
             return Progress.NotYet($"Add-ons are starting: {string.Join(", ", waiting)}");
+        }
+
         foreach (var name in missing)
             scope.Warn($"The spec asks for the add-on '{name}', but this workflow did not install it. "
                 + "Take the shipped version of the workflow, or switch the add-on off.");
@@ -58,6 +64,14 @@ public sealed class WaitForAddOns : ClusterActivity, IPreviewed
             if (isNew && scope.Plan.Workers.Count > 0)
                 (await new PodCheck(scope, api, item!, live: null).FindAsync())?.Report(scope);
         }
+    }
+
+    /// <summary>A run that has ended while the API was away has left its cordons, and the pods may have no other node.</summary>
+    private static async Task RemoveLeftCordonsAsync(ClusterScope scope, KubernetesApi api)
+    {
+        var nodes = await api.NodesAsync(scope.CancellationToken);
+        if (nodes.Any(node => node.GetAnnotation(Cordon.Annotation) is not null) && scope.FindService<IUnreservedChanges>() is { } left)
+            await left.UndoAsync(scope);
     }
 
     private static async Task<List<string>> StartingAsync(

@@ -30,10 +30,12 @@ rules:
   resources: [ingresses/status]
   verbs: [update]
 - apiGroups: [gateway.networking.k8s.io]
-  resources: ["*"]
+  resources: [backendtlspolicies, gatewayclasses, gateways, grpcroutes, httproutes, listenersets, referencegrants, tcproutes, tlsroutes]
   verbs: [get, list, watch]
 - apiGroups: [gateway.networking.k8s.io]
-  resources: ["*/status"]
+  resources:
+    [backendtlspolicies/status, gatewayclasses/status, gateways/status, grpcroutes/status, httproutes/status, listenersets/status,
+     tcproutes/status, tlsroutes/status]
   verbs: [update]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -81,6 +83,11 @@ data:
     http:
       routers:
         health: {rule: "Path(`{{healthPath}}`)", entryPoints: [web], service: ping@internal, priority: 2000000000}
+  redirect.yaml: |
+    http:
+      middlewares:
+        redirect-to-https:
+          redirectRegex: {regex: '{{redirected}}', replacement: 'https://${1}${2}', permanent: true}
 ---
 apiVersion: apps/v1
 kind: DaemonSet
@@ -158,3 +165,37 @@ spec:
   ports:
   - {name: http, port: 80, protocol: TCP, nodePort: 30080}
   - {name: https, port: 443, protocol: TCP, nodePort: 30443}
+---
+# Traefik cannot tell which of its routes have TLS, so the API server marks these Ingresses.
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicy
+metadata: {name: masterplan-redirect-to-https}
+spec:
+  failurePolicy: Fail
+  reinvocationPolicy: Never
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [networking.k8s.io], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [ingresses], scope: "*"}
+  variables:
+  - {name: key, expression: "'traefik.ingress.kubernetes.io/router.middlewares'"}
+  - {name: redirect, expression: "'redirect-to-https@file'"}
+  - {name: current, expression: "object.metadata.?annotations[?variables.key].orValue('')"}
+  - {name: hasTls, expression: "has(object.spec.tls) && size(object.spec.tls) > 0"}
+  mutations:
+  - patchType: ApplyConfiguration
+    applyConfiguration:
+      expression: >-
+        variables.hasTls && variables.current == ''
+        ? Object{metadata: Object.metadata{annotations: {string(variables.key): string(variables.redirect)} } }
+        : Object{}
+  - patchType: JSONPatch
+    jsonPatch:
+      expression: >-
+        !variables.hasTls && variables.current == variables.redirect
+        ? [JSONPatch{op: 'remove', path: '/metadata/annotations/' + jsonpatch.escapeKey(variables.key)}]
+        : []
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata: {name: masterplan-redirect-to-https}
+spec: {policyName: masterplan-redirect-to-https}

@@ -70,8 +70,16 @@ internal static class KubeletFiles
             ? ReservedMemory.KubeletMib(instanceType ?? node.Pool.FullInstanceType())
             : ReservedMemory.BaseMib;
         var common = Common.Replace(Reserved, $"{reserved}", StringComparison.Ordinal);
+        if (spec.FollowsCis())
+            common = InWordsOfCis(common);
+
         return SettingsFiles.Merge(common + cluster + Taints(node), OwnFields(settings));
     }
+
+    /// <summary>It means the same to the kubelet: false is the default, and both names of a cipher are aliases.</summary>
+    private static string InWordsOfCis(string configuration) => configuration
+        .Replace("rotateCertificates: false\n", "", StringComparison.Ordinal)
+        .Replace("POLY1305_SHA256", "POLY1305", StringComparison.Ordinal);
 
     public static IEnumerable<NodeFile> Render(NodeContext context)
     {

@@ -6,7 +6,7 @@ namespace Masterplan.Activities.Nodes.Files;
 
 internal static class NetworkFiles
 {
-    private static readonly NodeFile Flannel = TextFile.Readable(NodePaths.CniConfig,
+    private const string Flannel =
         """
         {
           "name": "cbr0",
@@ -17,11 +17,11 @@ internal static class NetworkFiles
           ]
         }
 
-        """);
+        """;
 
     public static IEnumerable<NodeFile> Render(NodeContext context) =>
     [
-        .. context.Spec.Network.IsFlannel() ? [Flannel] : Array.Empty<NodeFile>(),
+        .. context.Spec.Network.IsFlannel() ? [TextFile.ForRoot(context.Spec, NodePaths.CniConfig, Flannel)] : Array.Empty<NodeFile>(),
         TextFile.Readable(NodePaths.ContainerdConfig,
             $"""
             version = 3{(context.Spec.ProtectsDaemons() ? "\noom_score = -999" : "")}

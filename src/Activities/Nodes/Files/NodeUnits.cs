@@ -22,10 +22,15 @@ internal static class NodeUnits
             ContainerdDropIn(InputsHash.Of(files, NodePaths.ContainerdConfig)))),
         .. context.Spec.HidesMetadata() ? [Unit(MetadataFilter, MetadataFilterUnit)] : Array.Empty<NodeUnit>(),
         .. SettingsFiles.Units(context.Settings, files),
-        Unit(Kubelet, KubeletUnit(context,
-            InputsHash.Of(files, NodePaths.KubeletConfig, NodePaths.Kubeconfig("kubelet"), $"{NodePaths.KubernetesPki}/kubelet.",
-                $"{NodePaths.KubernetesPki}/ca.crt"))),
+        OfKubelet(context, files),
     ];
+
+    private static NodeUnit OfKubelet(NodeContext context, IReadOnlyList<NodeFile> files)
+    {
+        var pki = NodePaths.KubernetesPki;
+        var inputs = InputsHash.Of(files, NodePaths.KubeletConfig, NodePaths.Kubeconfig("kubelet"), $"{pki}/kubelet.", $"{pki}/ca.crt");
+        return new(Kubelet, TextFile.ForRoot(context.Spec, $"{NodePaths.Units}/{Kubelet}", KubeletUnit(context, inputs)));
+    }
 
     private static NodeUnit Unit(string name, string text) => new(name, TextFile.Readable($"{NodePaths.Units}/{name}", text));
 

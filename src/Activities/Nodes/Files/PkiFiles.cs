@@ -1,4 +1,5 @@
 using Masterplan.Activities.Pki;
+using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Nodes.Files;
 
@@ -104,4 +105,8 @@ internal static class TextFile
     public static NodeFile Readable(string path, string text) => new(path, Encoding.UTF8.GetBytes(text));
 
     public static NodeFile Secret(string path, string text) => new(path, Encoding.UTF8.GetBytes(text), "0600");
+
+    /// <summary>It holds no secret, but the CIS benchmark asks that only root reads it.</summary>
+    public static NodeFile ForRoot(ClusterSpec spec, string path, string text) =>
+        spec.FollowsCis() ? Secret(path, text) : Readable(path, text);
 }

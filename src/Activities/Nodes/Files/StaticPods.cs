@@ -100,10 +100,10 @@ public static class StaticPods
 public static class Images
 {
     /// <summary>For new clusters. An existing cluster has its own in <see cref="ClusterSpec.Images"/>.</summary>
-    public const string Pause = ImagesSpec.DefaultPause;
+    public const string Pause = Pins.Pause;
 
     /// <inheritdoc cref="Pause"/>
-    public const string Haproxy = ImagesSpec.DefaultHaproxy;
+    public const string Haproxy = Pins.Haproxy;
 
     /// <summary>etcd's own image: the Kubernetes project's tags lag behind security releases.</summary>
     public static string Etcd(ClusterSpec spec) => $"gcr.io/etcd-development/etcd:{spec.Etcd.Version}";

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.ComponentModel;
 using System.Text.Json.Serialization;
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Gates;
 using Masterplan.Activities.Kubernetes;
@@ -16,6 +17,7 @@ public sealed class OperationFrame : Frame
 {
     private const string IsUnattendedKey = "IsUnattended";
     private const string AsksKey = "AsksForPlan";
+    private const string BackupKey = "OwedBackup";
 
     private readonly ConfirmLosses _losses = new() { Id = "Losses" };
     private readonly AcquireDisruptionLock _lock = LockStep("Lock", TimeSpan.FromDays(1));
@@ -38,9 +40,33 @@ public sealed class OperationFrame : Frame
         AttemptTimeout = new(TimeSpan.FromHours(1)),
     };
 
+    /// <summary>The operation may be the remedy for the fault that prevents backups.</summary>
+    private readonly BackupEtcd _overdueBackup = new()
+    {
+        Id = "OverdueBackup",
+        Name = "Take overdue backup",
+        IsSafeguard = true,
+        MayFail = new(true),
+        Deadline = new(TimeSpan.FromSeconds(30)),
+    };
+
+    private readonly BackupEtcd _firstBackup = new() { Id = "FirstBackup", Name = "Take first backup", IsSafeguard = true };
+
+    private readonly CopyBackups _firstCopy = new()
+    {
+        Id = "FirstCopy",
+        Name = "Copy first backup",
+        IsFirst = true,
+        Deadline = new(TimeSpan.FromMinutes(2)),
+        AttemptTimeout = new(TimeSpan.FromHours(1)),
+    };
+
     [JsonIgnore]
     public override IEnumerable<IActivity> Steps =>
-        [_losses, _lock, _briefLock, _baseline, _newNodes, _tryNewNodes, _spread, _release, _bucket, _wait, _tryWait, _gate];
+    [
+        _losses, _lock, _briefLock, _overdueBackup, _baseline, _newNodes, _tryNewNodes, _spread, _release, _bucket, _wait, _tryWait, _gate,
+        _firstBackup, _firstCopy,
+    ];
 
     private protected override IEnumerable<IActivity> Drawable => [_lock, _briefLock];
 
@@ -68,6 +94,9 @@ public sealed class OperationFrame : Frame
             && await approvals.AsksForPlanAsync(run, InputOf(context, "Cluster"), context.CancellationToken))
             context.SetProperty(AsksKey, true);
 
+        if (Rules.BacksUp && InputOf(context, "Cluster") is { Length: > 0 } cluster)
+            context.SetProperty(BackupKey, $"{await OwedBackups.FindAsync(context, cluster, Rules.BuildsCluster)}");
+
         await BeginAsync(context);
     }
 
@@ -81,21 +110,27 @@ public sealed class OperationFrame : Frame
         var isPart = ClusterScope.RunOf(context) != context.WorkflowExecutionContext.Id;
         var waits = Rules.WaitsForControlPlane && !(isPart && Rules.ChangesOnlyWorkers);
         var onlyWarns = !isPart && OnlyWarns(context);
+        var owed = context.GetProperty<string>(BackupKey);
+        var isOverdue = owed == nameof(OwedBackup.Overdue);
+        var isFirst = owed == nameof(OwedBackup.First);
         return
         [
             (_losses, context.GetProperty<bool>(AsksKey)),
             (_lock, locks && !Rules.HasSchedule),
             (_briefLock, locks && Rules.HasSchedule),
+            (_overdueBackup, isOverdue),
             (_baseline, Rules.NotesBaseline),
             (Body, true),
             (_newNodes, Rules.TestsNewNodes && !onlyWarns),
             (_tryNewNodes, Rules.TestsNewNodes && onlyWarns),
             (_spread, Rules.MovesPods),
             (_release, Rules.ReleasesLock),
-            (_bucket, Rules.UpdatesBucket),
+            (_bucket, (Rules.UpdatesBucket || isOverdue) && !isFirst),
             (_wait, waits && !onlyWarns),
             (_tryWait, waits && onlyWarns),
             (_gate, Rules.TestsCluster),
+            (_firstBackup, isFirst),
+            (_firstCopy, isFirst),
         ];
     }
 

@@ -9,6 +9,12 @@ internal sealed record OperationRules
     /// <summary>Otherwise, the first turn of a node does.</summary>
     public bool NotesBaseline { get; init; }
 
+    /// <summary>Without a server, nobody else takes the backups.</summary>
+    public bool BacksUp { get; init; }
+
+    /// <summary>It then ends with the cluster's first backup.</summary>
+    public bool BuildsCluster { get; init; }
+
     public bool TestsNewNodes { get; init; }
 
     public bool MovesPods { get; init; }

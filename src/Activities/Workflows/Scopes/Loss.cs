@@ -37,6 +37,8 @@ internal sealed record Loss(LossKind Kind, string Key, string Text)
 
     public static Loss OfMachine(string node, string text) => new(LossKind.Machine, node, text);
 
+    public static Loss OfRemoval(string node) => OfMachine(node, $"{node} is drained and deleted with everything on it.");
+
     public static Loss Remark(string text) => new(LossKind.Remark, "", text);
 
     public static Loss Unknown(string text) => new(LossKind.Unknown, "", text);

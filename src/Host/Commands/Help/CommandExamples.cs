@@ -120,6 +120,8 @@ internal static class CommandExamples
         audit saved prod
         audit saved prod 20310303-120454-prod-master-2
         key-ring
+        key-ring code
+        key-ring restore
         key-ring rotate
         key-ring rotate --complete
         export masterplan.export

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Hooks;
 using Masterplan.Activities.Lifecycle.Planning;
@@ -32,11 +33,11 @@ internal sealed class BootstrapOperation : Operation
     };
 
     public static OperationInput AdoptDefaults { get; } = new("AdoptDefaults", InputKind.Flag,
-        "Take this release's versions and images where the spec names none. "
+        "Take this release's versions, images, backups and encryption where the spec names none. "
         + "Without it, the cluster keeps its own.")
     {
         IsLater = true,
-        Label = "Adopt the newer versions and images of this release",
+        Label = "Adopt the newer defaults of this release",
         FormName = "AdoptDefaults",
     };
 
@@ -89,7 +90,8 @@ internal sealed class BootstrapOperation : Operation
     public static async Task<ClusterPlan> CheckSpecAsync(OperationScope scope, SpecRequest request)
     {
         var known = await scope.FindAsync();
-        var spec = SpecRevision.Revise(known, scope.Cluster, request).Spec;
+        var next = SpecRevision.Revise(known, scope.Cluster, request);
+        var spec = next.Spec;
         var plan = new ClusterPlan(spec) { CreatedAt = known?.CreatedAt };
         IgnitionConfig.CheckSize(plan);
         if (known is null)
@@ -105,12 +107,11 @@ internal sealed class BootstrapOperation : Operation
         await CheckNewHooksAsync(scope, spec, current);
         await PatchLeader.CheckAsync(scope.Registry, spec, current, scope.CancellationToken);
         await scope.Get<PlanChecks>().CheckAsync(plan, scope.CancellationToken);
-        if (known is null)
-            await scope.CheckPublishedAsync(
-                spec,
-                spec.Kubernetes.Version,
-                $"The spec of cluster '{scope.Cluster}'",
-                "kubernetes.version");
+        if (known is not null)
+            return plan;
+
+        await scope.CheckPublishedAsync(spec, spec.Kubernetes.Version, $"The spec of cluster '{scope.Cluster}'", "kubernetes.version");
+        BucketChoice.Demand(scope.Get<IClouds>(), next);
         return plan;
     }
 

@@ -44,7 +44,7 @@ internal sealed record FirstSpec(string Name)
     public string Fields => $"""
         zone: {YamlText.Scalar(Zone)}
         kubernetes:
-          version: {SupportedVersions.NewestPatch}  # raise it to upgrade
+          version: {Pins.Kubernetes}  # raise it to upgrade
 
         access:
           # Who can reach SSH. It must include the public address of the machine that runs Masterplan.
@@ -52,6 +52,12 @@ internal sealed record FirstSpec(string Name)
         {(ClosesApi ? ClosedApi : OpenApi)}
 
         {Sizes}
+
+        # Create this bucket in {BucketZone}. It keeps the cluster's keys and backups if this machine or the zone is lost.
+        # {AboutCountry}
+        backup:
+          bucket: {YamlText.Scalar(Bucket)}
+          endpoint: https://sos-{BucketZone}.exo.io{FrequentBackups}
         {NodeNetwork}
         """;
 
@@ -70,32 +76,12 @@ internal sealed record FirstSpec(string Name)
           apiElasticIp: false  # kubeconfigs get a context for each master
         """;
 
-    private string NodeNetwork => this switch
-    {
-        { Preset: Production, PrivateNetwork.Length: > 0 } => $"""
+    private string NodeNetwork => PrivateNetwork.Length == 0 ? "" : $"""
 
-            network:
-              encryption: wireguard  # for pod traffic between nodes
-              private: {YamlText.Scalar(PrivateNetwork)}  # it needs DHCP
+        network:
+          private: {YamlText.Scalar(PrivateNetwork)}  # it needs DHCP
 
-            """,
-        { PrivateNetwork.Length: > 0 } => $"""
-
-            # Pod traffic is not encrypted, but stays in this private network, which needs DHCP.
-            network:
-              private: {YamlText.Scalar(PrivateNetwork)}
-
-            """,
-        { Preset: Production } => """
-
-            network:
-              encryption: wireguard  # for pod traffic between nodes
-              # A private network cannot be added later. To use one that has DHCP, name it now:
-              # private: NAME
-
-            """,
-        _ => "",
-    };
+        """;
 
     private string AboutCountry => BucketZone[..2] == Zone[..2]
         ? "Both zones are in the same country."
@@ -109,11 +95,10 @@ internal sealed record FirstSpec(string Name)
         workers: {count: 1, instanceType: standard.small, diskGib: 20}
 
         addOns:
-          ingress: traefik  # Ingress and the Gateway API, at the worker's address
           volumes: false  # they need an API key that may manage IAM
         """;
 
-    private string OfProduction => $$"""
+    private static string OfProduction => """
         masters: {count: 3, instanceType: standard.medium, diskGib: 50}
         workers: {count: 3, instanceType: standard.large, diskGib: 100}
 
@@ -123,25 +108,13 @@ internal sealed record FirstSpec(string Name)
           masters: true  # a server starts, reboots or replaces one lost master
 
         addOns:
-          ingress: traefik  # Ingress and the Gateway API
           ingressElasticIp: true  # one address for DNS, which outlives the workers
-
-        # Create this bucket in {{BucketZone}}, so that backups survive the loss of the cluster's zone.
-        # {{AboutCountry}}
-        backup:
-          bucket: {{YamlText.Scalar(Bucket)}}
-          endpoint: https://sos-{{BucketZone}}.exo.io
-          everyMinutes: 15  # etcd; volumes are saved once a day
-          keepHourly: 24  # besides the last 7, one backup of each hour, day and week stays
-          keepDaily: 14
-          keepWeekly: 6
-          volumes: [{namespace: '*'}]  # snapshots of all claims; they stay in the cluster's zone
         """;
 
-    /// <summary>Defaults never change, so a cluster without a spec lacks the better choices of this file.</summary>
-    public static string AboutDefaults(string cluster) => $"""
-        Without a spec, a cluster gets Kubernetes {new KubernetesSpec().Version} and NGINX, which has known advisories.
-        `masterplan init {cluster}` writes a spec with {SupportedVersions.NewestPatch} and Traefik.
+    private string FrequentBackups => Preset != Production ? "" : """
+
+          everyMinutes: 15  # etcd; volumes are saved once a day
+          keepHourly: 24
         """;
 
     /// <summary>Throws with every fault.</summary>
@@ -161,7 +134,7 @@ internal sealed record FirstSpec(string Name)
         {
             Name = Name,
             Access = OperatorCidrs.Count > 0 ? new() { OperatorCidrs = OperatorCidrs } : new(),
-            Backup = new() { Bucket = Preset == Production ? Bucket : "" },
+            Backup = new() { Bucket = Bucket },
         };
         faults.AddRange(ClusterSpecRules.Check(values));
         return faults.Count == 0 ? ClusterSpecReader.Read(Yaml, Name) : throw new ConfigurationException("The new spec", faults);

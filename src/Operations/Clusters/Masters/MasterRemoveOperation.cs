@@ -66,7 +66,7 @@ internal sealed class MasterRemoveOperation : Operation
         if (leaving.Count == 0)
             return [];
 
-        var machines = leaving.Select(node => Loss.OfMachine(node, $"{node} is drained and deleted with everything on it."));
+        var machines = leaving.Select(Loss.OfRemoval);
         if (staying.Count != 1)
             return [.. machines, Loss.Remark("The cluster then survives the loss of one master instead of two.")];
 

@@ -96,7 +96,7 @@ internal sealed class WorkerRemoveOperation : Operation
     {
         var plan = await scope.PlanAsync();
         var leaving = Leaving(plan, scope.Input);
-        return [.. leaving.Select(node => Loss.OfMachine(node, $"{node} is drained and deleted with everything on it."))];
+        return [.. leaving.Select(Loss.OfRemoval)];
     }
 
     public override async Task<IReadOnlyList<string>> ChangesAsync(OperationScope scope)

@@ -25,9 +25,6 @@ internal sealed class ClusterCheckup(ClusterScope scope, ClusterStatus status)
 {
     private const int NodesAtOnce = 64;
 
-    /// <summary>It has NGINX 1.31.3. See https://nginx.org/en/security_advisories.html.</summary>
-    private const string ImageWithAdvisories = "/nginx-ingress:5.5.4";
-
     public static async Task<List<Condition>> RunAsync(ClusterScope scope)
     {
         var status = await scope.Service<ClusterWatch>().FindAsync(scope.Cluster, scope.CancellationToken, isFresh: true);
@@ -171,10 +168,11 @@ internal sealed class ClusterCheckup(ClusterScope scope, ClusterStatus status)
 
     private Condition Advisories(string check)
     {
-        var spec = scope.Plan.Spec;
-        var image = spec.Images.Ingress.Split('@')[0];
-        return spec.AddOns.Runs(IngressRules.Nginx) && image.EndsWith(ImageWithAdvisories, StringComparison.Ordinal)
-            ? Warning(check, $"The image {image} has known advisories.", "Move to Traefik, or name a newer one in images.ingress.")
-            : Ok(check, "This release knows none for the cluster's images.");
+        var known = Exposure.Advisories(scope.Plan.Spec).ToList();
+        if (known.Count == 0)
+            return Ok(check, "This release knows none for the cluster's images.");
+
+        var fields = string.Join(" and ", known.Select(one => one.Field));
+        return Warning(check, string.Join(' ', known.Select(one => one.Risk)), $"Adopt newer defaults, or raise {fields}.");
     }
 }

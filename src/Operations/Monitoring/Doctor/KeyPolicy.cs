@@ -49,7 +49,7 @@ internal static partial class KeyPolicy
             compute.AddRange(ForProtection);
         if (plan.Spec.AddOns.Volumes)
             compute.AddRange(ForVolumes);
-        if (plan.Spec.Backup.Volumes.Count > 0)
+        if (plan.Spec.SavedVolumes().Count > 0)
             compute.AddRange(ForSnapshots);
 
         var iam = plan.Spec.AddOns.Volumes ? ForVolumeKeys : [];

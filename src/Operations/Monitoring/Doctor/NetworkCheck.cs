@@ -26,6 +26,6 @@ internal static class NetworkCheck
         return DoctorLine.Warning(Check, PublicTraffic, remedy);
     }
 
-    public static string PrivateTraffic(string network) =>
+    private static string PrivateTraffic(string network) =>
         $"Pod traffic between nodes is not encrypted, but stays in the private network '{network}'.";
 }

@@ -56,7 +56,7 @@ internal sealed class SourceChecks(ClusterScope scope)
         var found = await PatchReleases.FindAsync(source, Spec, current, scope.Clock.GetUtcNow(), token);
 
         // A rehearsal offers patches that do not exist.
-        var real = KubernetesVersion.Parse(SupportedVersions.NewestPatch);
+        var real = KubernetesVersion.Parse(Pins.Kubernetes);
         if (scope.Service<IClouds>().IsRehearsal)
             found.RemoveAll(patch => KubernetesVersion.Parse(patch.Version) > real);
         if (found is not [.., var newest])

@@ -38,6 +38,9 @@ internal sealed record ClusterStatus
     /// <summary>One of the words of <see cref="HealthVerdict"/>. A client keeps the word of its server.</summary>
     public string Health { get => field ?? HealthVerdict.Of(this); init; }
 
+    /// <summary>The health as people read it. A cluster that nobody backs up is not just healthy.</summary>
+    internal string Verdict => Health == HealthVerdict.Healthy && Backup.IsLate ? $"{Health}, but its backup is overdue" : Health;
+
     /// <summary>What is known of each part. The health, the findings and the advice follow from these.</summary>
     public IReadOnlyList<Condition> Conditions { get; init; } = [];
 
@@ -60,6 +63,8 @@ internal sealed record ClusterStatus
 
     /// <summary>Fields for which the cluster keeps its value, although a new cluster would get another.</summary>
     public IReadOnlyList<NewerDefault> NewerDefaults { get; init; } = [];
+
+    internal IReadOnlyList<Exposure> Exposures { get; init; } = [];
 
     /// <summary>The edited workflows of which this release has a new version that waits for a choice.</summary>
     public IReadOnlyList<string> WorkflowUpdates { get; init; } = [];
@@ -195,9 +200,6 @@ internal sealed record MaintenanceView(string Role, bool IsOpen, DateTimeOffset 
 /// <summary>Without a schedule, <c>everyHours</c> is 0.</summary>
 internal sealed record BackupView(string? Last, DateTimeOffset? TakenAt, int EveryHours, double OverdueHours)
 {
-    /// <summary>In hours. The schedule checks again within this time.</summary>
-    private const double Tolerance = 2;
-
     /// <summary>0 unless etcd is also saved between the full backups.</summary>
     public int EveryMinutes { get; init; }
 
@@ -216,7 +218,7 @@ internal sealed record BackupView(string? Last, DateTimeOffset? TakenAt, int Eve
 
     public DrillView Drills { get; init; } = DrillView.None;
 
-    public bool IsLate => OverdueHours > Tolerance;
+    public bool IsLate => OverdueHours > BackupPace.Tolerance.TotalHours;
 
     public string? DescribeCopyFailure()
     {

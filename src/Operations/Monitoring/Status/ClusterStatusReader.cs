@@ -63,7 +63,8 @@ internal sealed class ClusterStatusReader(
     public async Task<ClusterStatus> ReadAsync(string cluster, ClusterLook look, CancellationToken cancellationToken)
     {
         var plan = await registry.PlanAsync(cluster, cancellationToken);
-        var status = await DescribeAsync(plan, look, cancellationToken);
+        var row = (await registry.FindAsync(cluster, cancellationToken))!;
+        var status = await DescribeAsync(row, plan, look, cancellationToken);
         status = status with { CreatedAt = plan.CreatedAt, PendingReboots = PendingReboots.Of(look.Snapshot) };
         if (look.Lag is { } lag)
             return status with { Conditions = [HealthVerdict.ConditionOf(lag, cluster)] };
@@ -76,7 +77,7 @@ internal sealed class ClusterStatusReader(
         var work = await runs.ReadAsync(cluster, cancellationToken);
         var advised = await AdviseAsync(snapshot, look, cancellationToken);
         var conditions = advised.Select(condition => BlockedRemedies.Clear(condition, work));
-        status = status with { Conditions = [.. conditions, .. CareConditions.Of(status)] };
+        status = status with { Conditions = [.. conditions, .. CareConditions.Of(status), .. ExposureConditions.Of(status)] };
         var halfway = await unfinished.FindAsync(status, plan, cancellationToken);
         var missing = await MissingWorkflows.FindAsync(services, plan.Spec, cancellationToken);
         var lost = await services.GetRequiredService<LostRuns>().FindAsync(snapshot, cancellationToken);
@@ -96,11 +97,10 @@ internal sealed class ClusterStatusReader(
         return conditions.Select(condition => ComingRepair.AddTo(condition, snapshot, repairs));
     }
 
-    private async Task<ClusterStatus> DescribeAsync(ClusterPlan plan, ClusterLook look, CancellationToken cancellationToken)
+    private async Task<ClusterStatus> DescribeAsync(ClusterRow row, ClusterPlan plan, ClusterLook look, CancellationToken cancellationToken)
     {
         var (cluster, snapshot) = (plan.Name, look.Snapshot);
         var held = await ledger.ListAsync(cluster, cancellationToken);
-        var row = (await registry.FindAsync(cluster, cancellationToken))!;
         var stored = row.ReadSpec();
         var (days, unreadable) = ReadCertificateDays(plan, cancellationToken);
         return new()
@@ -110,6 +110,7 @@ internal sealed class ClusterStatusReader(
             HasUnreadableSecret = unreadable is not null,
             Warnings = stored.Warnings(),
             NewerDefaults = stored.NewerDefaults(),
+            Exposures = stored.Exposures(services.GetService<IClouds>()?.IsRehearsal == true),
             Version = row.Version,
             Cloud = CloudName.OfLedger(held),
             Zone = plan.Spec.Zone,
@@ -177,7 +178,7 @@ internal sealed class ClusterStatusReader(
         return Describe(plan, row.CreatedAt, newest) with
         {
             CopyFailure = hasBucket ? await copyFailures.FindAsync(row.Name, cancellationToken) : null,
-            VolumeGaps = plan.Spec.Backup.Volumes.Count > 0
+            VolumeGaps = plan.Spec.SavedVolumes().Count > 0
                 ? await VolumeGapsAsync(row.Name, snapshot.BackupGaps, cancellationToken)
                 : [],
             Gaps = snapshot.BackupGaps,
@@ -316,15 +317,11 @@ internal sealed class ClusterStatusReader(
     private BackupView Describe(ClusterPlan plan, DateTimeOffset createdAt, EtcdBackup? last)
     {
         var spec = plan.Spec.Backup;
-        var view = new BackupView(last?.Id, last?.TakenAt, spec.EveryHours, OverdueHours: 0)
+        var delay = BackupPace.Delay(spec, last?.TakenAt ?? createdAt, clock.GetUtcNow());
+        return new(last?.Id, last?.TakenAt, spec.EveryHours, OverdueHours: Math.Max(0, delay.TotalHours))
         {
             EveryMinutes = spec.EveryMinutes,
         };
-        if (spec.EveryHours == 0)
-            return view;
-
-        var age = clock.GetUtcNow() - (last?.TakenAt ?? createdAt);
-        return view with { OverdueHours = Math.Max(0, (age - view.Pace).TotalHours) };
     }
 
     private MaintenanceView Window(ClusterPlan plan, NodeRole role)

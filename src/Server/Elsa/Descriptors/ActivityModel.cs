@@ -75,17 +75,28 @@ internal static class ActivityModel
     }
 
     /// <summary>The designer writes these values into a new activity.</summary>
-    private static JsonObject Construction(ActivityDescriptor descriptor, Activity sample) => descriptor.WorkflowDefinitionId is not null
-        ? new()
+    private static JsonObject Construction(ActivityDescriptor descriptor, Activity sample)
+    {
+        if (descriptor.WorkflowDefinitionId is not null)
         {
-            ["WorkflowDefinitionId"] = descriptor.WorkflowDefinitionId,
-            ["WorkflowDefinitionVersionId"] = descriptor.WorkflowDefinitionVersionId, ["Version"] = descriptor.Version,
+            return new()
+            {
+                ["WorkflowDefinitionId"] = descriptor.WorkflowDefinitionId,
+                ["WorkflowDefinitionVersionId"] = descriptor.WorkflowDefinitionVersionId,
+                ["Version"] = descriptor.Version,
+            };
         }
-        : new(
-            from input in descriptor.Inputs
-            let value = OfNewStep(sample, input.Name)
-            where value is not null
-            select KeyValuePair.Create(input.Name, (JsonNode?)Literal(input, value)));
+
+        var values = new JsonObject();
+        foreach (var input in descriptor.Inputs)
+        {
+            var value = OfNewStep(sample, input.Name);
+            if (value is not null)
+                values[input.Name] = Literal(input, value);
+        }
+
+        return values;
+    }
 
     /// <summary>A step without the input means something else, here or on an Elsa server.</summary>
     private static object? OfNewStep(Activity sample, string input) => (sample, input) switch

@@ -40,7 +40,7 @@ internal static class HealthView
 {
     public static Status Of(ClusterStatus cluster)
     {
-        var health = cluster.Health;
+        var health = cluster.Verdict;
         var tone = health switch
         {
             HealthVerdict.Healthy => Tone.Good,

@@ -166,8 +166,6 @@ internal static class OperationPages
 
         AuditTrail.Describe($"Show the plan of '{plan.Operation.Id}'");
         var preview = await context.Service<RunPreviews>().ReadAsync(plan.Operation, plan.Input, token);
-        var advice = subject.IsNew ? SpecPreset.WarningsOf(plan.Input.Text(BootstrapOperation.Spec), subject.Cluster) : [];
-        preview = preview with { Warnings = [.. preview.Warnings, .. advice] };
         return new PlanView(subject, form, plan.Effects, preview).Show();
     }
 

@@ -14,13 +14,11 @@ internal sealed record PlanGroup(string Title, Tone? Tone, IReadOnlyList<string>
 
 internal sealed record PlanView(FormSubject Subject, FormValues Form, IReadOnlyList<string> Effects, RunPreview Preview)
 {
-    public const string ConsentField = Answer.PlanParameter;
-
     public const string Outdated = "Nothing was started, because the plan has changed. This is the new plan.";
 
     /// <summary>The fields that the plan's page adds to those of the form.</summary>
     public static readonly string[] OwnFields =
-        [ConsentField, OperationPages.Name, OperationPages.Confirmed, OperationPages.Back, OperationPages.Reason];
+        [Answer.PlanParameter, OperationPages.Name, OperationPages.Confirmed, OperationPages.Back, OperationPages.Reason];
 
     /// <summary>A user's own workflow may also work on other clusters.</summary>
     public IReadOnlyList<RunPreview> Others => (Preview as OwnRunPreview)?.OtherClusters ?? [];

@@ -13,9 +13,9 @@ internal sealed record SpecPreset(string Name, string Title, string About)
 
     public static IReadOnlyList<SpecPreset> All { get; } =
     [
-        new(FirstSpec.Trial, "Trial", "One master and one worker, with Traefik"),
-        new(FirstSpec.Production, "Production", "Three masters and three workers, with Traefik, protection and backups in a bucket"),
-        new("", "Defaults", "An empty spec, with NGINX, which has known advisories"),
+        new(FirstSpec.Trial, "Trial", "One master and one worker"),
+        new(FirstSpec.Production, "Production", "Three masters and three workers, with protection and frequent backups"),
+        new("", "Defaults", "An empty spec: three masters and three workers"),
     ];
 
     public string Path => Name.Length == 0 ? OperationPages.New : $"{OperationPages.New}?{Parameter}={Name}";
@@ -26,11 +26,4 @@ internal sealed record SpecPreset(string Name, string Title, string About)
 
     /// <summary>Null if the address names an unknown preset.</summary>
     public static SpecPreset? Of(HttpRequest request) => All.FirstOrDefault(preset => preset.Name == $"{request.Query[Parameter]}");
-
-    /// <summary>The warnings about the spec of a new cluster that a preset would avoid.</summary>
-    public static IEnumerable<string> WarningsOf(string yaml, string cluster)
-    {
-        if (ClusterSpecReader.Read(yaml, cluster).AddOns.Ingress == "nginx")
-            yield return "addOns.ingress: The cluster gets NGINX, which has known advisories. Choose traefik, or start from a preset.";
-    }
 }

@@ -11,7 +11,7 @@ namespace Masterplan.Lab.Tests.Nodes;
 /// <summary>What a folder lacks for a cluster of real Kubernetes.</summary>
 public sealed class ArtifactsTests : IDisposable
 {
-    private static readonly ClusterPlan Plan = new(ClusterSpecReader.Read("kubernetes: { version: v1.36.6 }", "demo"));
+    private static readonly ClusterPlan Plan = new(ClusterSpecReader.Read("kubernetes: { version: v1.36.9 }", "demo"));
     private readonly string folder = Directory.CreateTempSubdirectory("masterplan-artifacts-").FullName;
 
     [Fact]
@@ -19,16 +19,16 @@ public sealed class ArtifactsTests : IDisposable
     {
         var missing = new Artifacts(folder).Missing(Plan);
         missing.ShouldBe([.. Artifacts.Binaries(Plan), .. Artifacts.Images(Plan)]);
-        missing.ShouldContain("https://dl.k8s.io/v1.36.6/bin/linux/amd64/kubelet");
+        missing.ShouldContain("https://dl.k8s.io/v1.36.9/bin/linux/amd64/kubelet");
         missing.ShouldContain(url => url.EndsWith("/crictl-v1.33.0-linux-amd64.tar.gz", StringComparison.Ordinal));
-        missing.ShouldContain("registry.k8s.io/kube-apiserver:v1.36.6");
+        missing.ShouldContain("registry.k8s.io/kube-apiserver:v1.36.9");
         missing.ShouldContain(image => image.StartsWith("registry.k8s.io/coredns/coredns:v", StringComparison.Ordinal));
     }
 
     [Fact]
     public void File_at_its_upstream_address_and_images_in_archives_of_either_form_are_found()
     {
-        Write("binaries/dl.k8s.io/v1.36.6/bin/linux/amd64/kubelet", _ => { });
+        Write("binaries/dl.k8s.io/v1.36.9/bin/linux/amd64/kubelet", _ => { });
         var images = Artifacts.Images(Plan);
         Write("images/saved.tar", file => Archive(file, "manifest.json", $$"""[{ "RepoTags": [{{string.Join(',', images.Skip(1).Select(image => $"\"{image.Split('@')[0]}\""))}}] }]"""));
         Write("images/exported.tar", file => Archive(file, "index.json", $$$"""{ "manifests": [{ "annotations": { "io.containerd.image.name": "{{{images[0]}}}" } }] }"""));

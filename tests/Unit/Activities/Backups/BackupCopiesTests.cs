@@ -94,7 +94,7 @@ public sealed class BackupCopiesTests(BackupCopiesTests.Server server) : IClassF
         var backups = host.Services.GetRequiredService<EtcdBackups>();
         var backup = await backups.FindAsync("demo", id, Token);
         backups.Read(backup, EtcdCluster.Infra, 0).LongLength.ShouldBe(backup.Snapshots.Single(snapshot => snapshot.Etcd == "infra").Size);
-        (await host.Registry.PlanAsync("demo", Token)).Spec.Etcd.Version.ShouldBe("v3.6.17");
+        (await host.Registry.PlanAsync("demo", Token)).Spec.Etcd.Version.ShouldBe("v3.6.18");
         host.Secrets.Missing("demo").ShouldBeEmpty();
         folder.Delete(recursive: true);
     }
@@ -193,7 +193,7 @@ public sealed class BackupCopiesTests(BackupCopiesTests.Server server) : IClassF
     {
         host.Clock.Advance(TimeSpan.FromSeconds(1));
         var backups = host.Services.GetRequiredService<EtcdBackups>();
-        var id = await backups.BeginAsync("demo", "5d41402a", "v1.36.5", isBeforeRestore, Token);
+        var id = await backups.BeginAsync("demo", "5d41402a", "v1.36.8", isBeforeRestore, Token);
         foreach (var etcd in EtcdCluster.All)
             backups.Write("demo", id, etcd, 0, "part"u8.ToArray());
         await backups.CompleteAsync("demo", id, [.. EtcdCluster.All.Select(etcd => new EtcdSnapshot(etcd.Id, "demo-master-1", 40, 12, 4, "ab"))], Token);

@@ -50,7 +50,7 @@ public sealed class BackupRetentionTests
             At(Monday.AddDays(4)) with { Snapshots = [doubtful] },
         ];
 
-        var retention = new BackupRetention(new() { Keep = 1 }, Monday.AddDays(5), all) { Proven = all[0].Id };
+        var retention = new BackupRetention(new() { Keep = 1, KeepDaily = 0, KeepWeekly = 0 }, Monday.AddDays(5), all) { Proven = all[0].Id };
 
         retention.Surplus().ShouldBe([all[3].Id, all[1].Id]);
     }

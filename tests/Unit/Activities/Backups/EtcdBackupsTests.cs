@@ -36,7 +36,7 @@ public sealed class EtcdBackupsTests
     {
         await using var host = await TestHost.StartAsync();
         var backups = Backups(host);
-        var interrupted = await backups.BeginAsync("demo", run, "v1.36.5", cancellationToken: Token);
+        var interrupted = await backups.BeginAsync("demo", run, "v1.36.8", cancellationToken: Token);
         backups.Write("demo", interrupted, EtcdCluster.Infra, 0, "part"u8.ToArray());
         (await backups.ListAsync("demo", Token)).ShouldBeEmpty();
         host.Clock.Advance(TimeSpan.FromSeconds(seconds));
@@ -105,7 +105,7 @@ public sealed class EtcdBackupsTests
     private static async Task<EtcdBackup> TakeAsync(TestHost host, bool isBeforeRestore = false)
     {
         host.Clock.Advance(TimeSpan.FromSeconds(1));
-        var id = await Backups(host).BeginAsync("demo", Run, "v1.36.5", isBeforeRestore, Token);
+        var id = await Backups(host).BeginAsync("demo", Run, "v1.36.8", isBeforeRestore, Token);
         await Backups(host).CompleteAsync("demo", id, [.. EtcdCluster.All.Select(etcd => new EtcdSnapshot(etcd.Id, "demo-master-1", 40, 12, 4, "ab"))], Token);
         return await Backups(host).FindAsync("demo", id, Token);
     }

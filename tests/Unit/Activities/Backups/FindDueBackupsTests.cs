@@ -68,7 +68,7 @@ public sealed class FindDueBackupsTests
     private static async Task TakeAsync(TestHost host, double hoursAgo, bool isBeforeRestore)
     {
         var backups = host.Services.GetRequiredService<EtcdBackups>();
-        await backups.CompleteAsync("demo", await backups.BeginAsync("demo", "run", "v1.36.5", isBeforeRestore, Token), [], Token);
+        await backups.CompleteAsync("demo", await backups.BeginAsync("demo", "run", "v1.36.8", isBeforeRestore, Token), [], Token);
         host.Clock.AdjustTime(host.Clock.GetUtcNow().AddHours(hoursAgo));
     }
 

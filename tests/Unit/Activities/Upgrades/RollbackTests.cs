@@ -7,14 +7,14 @@ namespace Masterplan.Activities.Tests.Upgrades;
 
 public sealed class RollbackTests
 {
-    private const string Old = "v1.36.5";
+    private const string Old = "v1.36.8";
     private const string New = "v1.37.1";
 
     [Theory]
     [InlineData(UpgradePhase.Soaking, false, New, Old, Old, false, false)]
     [InlineData(UpgradePhase.Upgrading, true, New, Old, Old, true, true)]
     [InlineData(UpgradePhase.Upgraded, true, New, New, New, true, true)]
-    [InlineData(UpgradePhase.Upgraded, true, "v1.36.6", "v1.36.6", "v1.36.6", false, true)]
+    [InlineData(UpgradePhase.Upgraded, true, "v1.36.9", "v1.36.9", "v1.36.9", false, true)]
     [InlineData(UpgradePhase.RollingBack, true, New, Old, Old, true, true)]
     [InlineData(UpgradePhase.RollingBack, true, New, New, New, true, true)]
     [InlineData(UpgradePhase.RollingBack, false, New, Old, Old, false, false)]

@@ -11,13 +11,13 @@ internal static class SafeguardReference
 
     public static Markdown Operations() => Table(
         [
-            "Workflow", "Lock", "Baseline", "Gate of new nodes", "Spread add-ons", "Update bucket", "Healthy control plane",
+            "Workflow", "Lock", "Backup", "Baseline", "Gate of new nodes", "Spread add-ons", "Update bucket", "Healthy control plane",
             "Gate of the cluster",
         ],
         Safeguards.Operations,
         rules =>
         [
-            Mark(rules.LockPurpose is not null), Mark(rules.NotesBaseline), Mark(rules.TestsNewNodes), Mark(rules.MovesPods),
+            Mark(rules.LockPurpose is not null), Mark(rules.BacksUp), Mark(rules.NotesBaseline), Mark(rules.TestsNewNodes), Mark(rules.MovesPods),
             Mark(rules.UpdatesBucket), Mark(rules.WaitsForControlPlane), Mark(rules.TestsCluster),
         ]);
 

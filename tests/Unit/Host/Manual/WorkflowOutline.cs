@@ -61,6 +61,7 @@ internal sealed class WorkflowOutline
                 (operation.NotesBaseline, "records the baseline"),
                 (operation.TestsNewNodes, "tests the new nodes at a gate"),
                 (operation.MovesPods, "spreads the add-ons"),
+                (operation.BacksUp, "takes a backup that is due"),
                 (operation.UpdatesBucket, "updates the bucket"),
                 (operation.WaitsForControlPlane, "waits for a healthy control plane"),
                 (operation.TestsCluster, "tests the whole cluster at a gate"),

@@ -45,7 +45,7 @@ public sealed class ClusterTests
     {
         await using var cluster = new TestCluster(masters: 3, workers: 2);
         var kubectl = await Ready(cluster);
-        (await kubectl.Run("version")).ShouldContain("v1.36.5");
+        (await kubectl.Run("version")).ShouldContain("v1.36.8");
         (await kubectl.Run("describe", "node", "demo-worker-1")).ShouldContain("KubeletReady");
         (await kubectl.Run("get", "pods", "-A")).ShouldContain("kube-apiserver-demo-master-1");
     }

@@ -110,10 +110,10 @@ public sealed class NodeAccessTests : IAsyncLifetime
         await cluster.BootAsync();
         var node = Node();
         var hash = Convert.ToHexStringLower(SHA512.HashData("kubelet"u8));
-        var artifact = new NodeArtifact("https://dl.k8s.io/v1.36.5/bin/linux/amd64/kubelet", hash, "/opt/bin/kubelet");
+        var artifact = new NodeArtifact("https://dl.k8s.io/v1.36.8/bin/linux/amd64/kubelet", hash, "/opt/bin/kubelet");
         (await node.FetchAsync(artifact, Stop)).ShouldBeTrue();
         (await node.FetchAsync(artifact, Stop)).ShouldBeFalse();
-        (await node.RunAsync(new NodeCommand("/opt/bin/kubelet", "--version"), Stop)).Output.ShouldBe("Kubernetes v1.36.5\n");
+        (await node.RunAsync(new NodeCommand("/opt/bin/kubelet", "--version"), Stop)).Output.ShouldBe("Kubernetes v1.36.8\n");
         (await node.RunAsync(new NodeCommand("sha512sum", "/opt/bin/kubelet"), Stop)).Output.ShouldStartWith(hash);
     }
 
@@ -121,7 +121,7 @@ public sealed class NodeAccessTests : IAsyncLifetime
     public async Task Mirror_with_a_password_refuses_a_download_without_it()
     {
         await cluster.BootAsync();
-        var artifact = new NodeArtifact("https://private.example.org/v1.36.5/kubelet", new string('a', 128), "/opt/bin/kubelet");
+        var artifact = new NodeArtifact("https://private.example.org/v1.36.8/kubelet", new string('a', 128), "/opt/bin/kubelet");
         (await Should.ThrowAsync<NodeException>(() => Node().FetchAsync(artifact, Stop))).Message.ShouldContain("401");
         (await Node().FetchAsync(artifact with { Login = new("rehearsal", "sesame") }, Stop)).ShouldBeTrue();
     }

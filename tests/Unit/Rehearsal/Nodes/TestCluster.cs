@@ -17,7 +17,7 @@ public sealed class TestCluster : IAsyncDisposable
     private readonly double speed;
     private readonly string serviceAccountKey;
 
-    public TestCluster(int masters = 3, int workers = 1, double speed = 300, string[]? faultNames = null, string kubernetes = "1.36.5", int? network = null)
+    public TestCluster(int masters = 3, int workers = 1, double speed = 300, string[]? faultNames = null, string kubernetes = "1.36.8", int? network = null)
     {
         folder = Directory.CreateTempSubdirectory("nodes-test-").FullName;
         this.speed = speed;

@@ -51,7 +51,7 @@ public sealed class BrokenClusterTests
         (await host.Registry.PlanAsync("demo", Token)).Spec.Etcd.Version.ShouldBe("v3.6.1");
         await host.Registry.ForgetAsync("demo", Token);
         await host.Registry.AcceptAsync("demo", "", Token);
-        (await host.Registry.PlanAsync("demo", Token)).Spec.Etcd.Version.ShouldBe(SupportedVersions.Etcd);
+        (await host.Registry.PlanAsync("demo", Token)).Spec.Etcd.Version.ShouldBe(Pins.Etcd);
     }
 
     [Theory]
@@ -69,7 +69,7 @@ public sealed class BrokenClusterTests
         await host.Registry.RememberAsync("demo", "demo-master-1", row => row.ConfiguredAt = host.Clock.GetUtcNow(), Token);
         await using var database = await host.Services.GetRequiredService<IDbContextFactory<ClusterDatabase>>().CreateDbContextAsync(Token);
         foreach (var (name, yaml) in new[] { ("a-text", "masters: ["), ("a-zone", "maintenance: {timeZone: Moon/Base}") })
-            database.Clusters.Add(new() { Name = name, SpecYaml = yaml, Version = "v1.36.5", CreatedAt = default });
+            database.Clusters.Add(new() { Name = name, SpecYaml = yaml, Version = "v1.36.8", CreatedAt = default });
         await database.SaveChangesAsync(Token);
         return host;
     }

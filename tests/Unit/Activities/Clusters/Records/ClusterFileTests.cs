@@ -29,7 +29,7 @@ public sealed class ClusterFileTests : IDisposable
     {
         using var database = Open();
         database.Database.ExecuteSqlRaw(File.ReadAllText(Repository.PathOf("src/Activities/Clusters/Records/Migrations/Sqlite/0001-clusters.sql")));
-        database.Database.ExecuteSqlRaw("INSERT INTO Clusters VALUES ('demo', 'zone: de-fra-1', 'v1.36.5', 1309365338263941120)");
+        database.Database.ExecuteSqlRaw("INSERT INTO Clusters VALUES ('demo', 'zone: de-fra-1', 'v1.36.8', 1309365338263941120)");
 
         ClusterFile.Migrate(Database);
 

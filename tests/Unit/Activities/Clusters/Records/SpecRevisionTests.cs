@@ -29,11 +29,11 @@ public sealed class SpecRevisionTests
         SpecRevision.Next(Row("v1.37.1"), "demo", "kubernetes: {version: v1.37.1}\nworkers: {count: 4}", 0).ShouldContain("v1.37.1");
 
     [Theory]
-    [InlineData("kubernetes: {version: v1.37.1}\nworkers: {count: 4}", "kubernetes.version: The cluster runs v1.36.5; run `masterplan upgrade demo --to v1.37.1` to change it.")]
+    [InlineData("kubernetes: {version: v1.37.1}\nworkers: {count: 4}", "kubernetes.version: The cluster runs v1.36.8; run `masterplan upgrade demo --to v1.37.1` to change it.")]
     [InlineData("masters: {count: 1}\nworkers: {count: 4}", "masters.count: The cluster has 3 masters; this command only adds. Run `masterplan master-remove demo --masters 1` to remove.")]
     [InlineData("workers: {count: 3}", "workers.count: The cluster has 4 workers; this command only adds, and 3 are fewer. Run `masterplan worker-remove demo --workers 3` to remove.")]
     [InlineData("zone: ch-dk-2\nworkers: {count: 4}", "zone: It is 'ch-gva-2' and fixed once the cluster is built; 'ch-dk-2' needs a new cluster.")]
-    [InlineData("network: {plugin: cilium}\nworkers: {count: 4}", "network.plugin: It is 'flannel' and fixed once the cluster is built; 'cilium' needs a new cluster.")]
+    [InlineData("network: {plugin: cilium, encryption: none}\nworkers: {count: 4}", "network.plugin: It is 'flannel' and fixed once the cluster is built; 'cilium' needs a new cluster.")]
     [InlineData("network: {private: backend}\nworkers: {count: 4}", "network.private: It is '' and fixed once the cluster is built; 'backend' needs a new cluster.")]
     [InlineData("network: {podCidr: 10.32.0.0/12}\nworkers: {count: 4}", "network.podCidr: It is '10.244.0.0/16' and fixed once the cluster is built; '10.32.0.0/12' needs a new cluster.")]
     [InlineData("kubernetes: {serviceCidr: 10.96.0.0/16}\nworkers: {count: 4}", "kubernetes.serviceCidr: It is '10.100.0.0/16' and fixed once the cluster is built; '10.96.0.0/16' needs a new cluster.")]
@@ -152,5 +152,5 @@ public sealed class SpecRevisionTests
     private static string? RefusedPath(ClusterRow? known, string spec) =>
         ((ConfigurationException?)Record.Exception(() => SpecRevision.Next(known, "demo", spec, 0)))?.Faults.Single().Path;
 
-    private static ClusterRow Row(string version = "v1.36.5", string yaml = Known) => new() { Name = "demo", SpecYaml = yaml, Version = version, CreatedAt = default };
+    private static ClusterRow Row(string version = "v1.36.8", string yaml = Known) => new() { Name = "demo", SpecYaml = yaml, Version = version, CreatedAt = default };
 }

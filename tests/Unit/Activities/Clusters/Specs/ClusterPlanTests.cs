@@ -12,7 +12,7 @@ public sealed class ClusterPlanTests
         plan.Groups.Select(group => group.Name).ShouldBe(["demo-master", "demo-worker"]);
         plan.SshKeyName.ShouldBe("demo-masterplan");
         plan.ElasticIpDescription.ShouldBe("demo: Kubernetes API");
-        plan.TemplateName.ShouldBe("Flatcar Container Linux 4757.2.4");
+        plan.TemplateName.ShouldBe("Flatcar Container Linux 4757.2.6");
     }
 
     [Fact]
@@ -63,7 +63,7 @@ public sealed class ClusterPlanTests
             .ShouldBe("Node 'demo-worker-9': The plan of cluster 'demo' has no such node; it has 3 masters and 3 workers.");
 
     [Theory]
-    [InlineData("", "https://flatcar.cdn.cncf.io/stable/amd64-usr/4757.2.4/flatcar_production_exoscale_image.qcow2")]
+    [InlineData("", "https://flatcar.cdn.cncf.io/stable/amd64-usr/4757.2.6/flatcar_production_exoscale_image.qcow2")]
     [InlineData("operatingSystem: {imageUrl: 'https://images.example.org/f.qcow2'}", "https://images.example.org/f.qcow2")]
     public void The_image_is_flatcars_own_unless_another_is_named(string spec, string url) => TestPlans.Plan(spec).ImageUrl.ShouldBe(url);
 

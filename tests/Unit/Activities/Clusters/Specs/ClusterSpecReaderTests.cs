@@ -13,8 +13,8 @@ public sealed class ClusterSpecReaderTests
     {
         var spec = ClusterSpecReader.Read(yaml, "demo");
         spec.Name.ShouldBe("demo");
-        (spec.Masters.Count, spec.Workers.Count, spec.Zone, spec.Kubernetes.Version).ShouldBe((3, 3, "ch-gva-2", "v1.36.5"));
-        (spec.Etcd.Version, spec.Network.PodCidr, spec.Network.FlannelVersion, spec.OperatingSystem.Version).ShouldBe(("v3.6.17", "10.244.0.0/16", "v0.28.11", "4757.2.4"));
+        (spec.Masters.Count, spec.Workers.Count, spec.Zone, spec.Kubernetes.Version).ShouldBe((3, 3, "ch-gva-2", "v1.36.8"));
+        (spec.Etcd.Version, spec.Network.PodCidr, spec.Network.FlannelVersion, spec.OperatingSystem.Version).ShouldBe(("v3.6.18", "10.244.0.0/16", "v0.28.11", "4757.2.6"));
     }
 
     [Fact]
@@ -59,7 +59,7 @@ public sealed class ClusterSpecReaderTests
               zone: 'Geneva' is not a zone's name; one is ch-gva-2. (line 1)
               masters.count: 4 masters are not possible: etcd needs an odd number for its majority. Use 1, 3 or 5. (line 3)
               workers.count: -1 workers are not possible; use 0 to 1000. (line 6)
-              kubernetes.version: '1.36' is not a version; write it as v1.36.5. (line 9)
+              kubernetes.version: '1.36' is not a version; write it as v1.36.8. (line 9)
               etcd.version: v3.5.0 does not fit Kubernetes 1.36; use v3.6.x or v3.7.x. (line 12)
               kubernetes.serviceCidr: 10.244.128.0/17 overlaps the pods' network 10.244.0.0/16 (network.podCidr); give them separate ranges. (line 10)
               addOns.ingress: 'envoy' is not known; use nginx, traefik or none. (line 15)

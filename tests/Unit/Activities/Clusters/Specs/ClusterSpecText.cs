@@ -50,6 +50,7 @@ internal static class ClusterSpecText
     {
         bool flag => flag ? "true" : "false",
         "" => "\"\"",
+        IReadOnlyList<VolumeBackupSpec> and [var only] => $"[{{namespace: '{only.Namespace}'}}]",
         IDictionary => "{}",
         ICollection => "[]",
         _ => value.ToString()!,

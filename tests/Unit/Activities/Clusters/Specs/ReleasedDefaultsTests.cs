@@ -53,7 +53,7 @@ public sealed class ReleasedDefaultsTests
     /// <summary>Unlike the golden files, no command updates this. Put a new flag or object behind a new field of the spec.</summary>
     [Theory]
     [InlineData("", "8abee10bd1a79a74")]
-    [InlineData("network: {plugin: cilium}\naddOns: {autoscaler: 'server:8443'}\nworkerPools: [{name: gpu}]", "40954b39c2b155c5")]
+    [InlineData("network: {plugin: cilium, encryption: none}\naddOns: {autoscaler: 'server:8443'}\nworkerPools: [{name: gpu}]", "40954b39c2b155c5")]
     public void A_cluster_of_format_1_gets_the_files_and_objects_that_it_has(string yaml, string hash)
     {
         var plan = new ClusterPlan(new StoredSpec("demo", yaml, resolved: null, "v1.36.5").Spec);

@@ -7,8 +7,8 @@ public sealed class SecurityGroupsTests
     [Theory]
     [InlineData("security-groups.txt", "")]
     [InlineData("security-groups-of-own-networks.txt", "access: {operatorCidrs: [203.0.113.7/32, 198.51.100.0/24], apiCidrs: [203.0.113.0/24], ingressCidrs: [10.0.0.0/8]}\nkubernetes: {apiPort: 8443}\nnetwork: {vxlanPort: 4789}")]
-    [InlineData("security-groups-with-cilium.txt", "network: {plugin: cilium}")]
-    [InlineData("security-groups-of-version-1.txt", "settingsVersion: 1")]
+    [InlineData("security-groups-with-cilium.txt", "network: {plugin: cilium, encryption: none}")]
+    [InlineData("security-groups-of-version-1.txt", "settingsVersion: 1\nnetwork: {encryption: none}")]
     public void The_rules_of_both_groups_are_as_in_the_golden_file(string golden, string spec)
     {
         var text = new StringBuilder();
@@ -40,7 +40,7 @@ public sealed class SecurityGroupsTests
     [InlineData("flannel", "worker", "worker", new[] { 30080, 30443 })]
     public void Nodes_reach_all_ports_but_those_of_etcd_and_the_PROXY_protocol(string plugin, string from, string to, int[] closed)
     {
-        var plan = TestPlans.Plan($"network: {{plugin: {plugin}}}\naccess: {{apiCidrs: [203.0.113.0/24]}}");
+        var plan = TestPlans.Plan($"network: {{plugin: {plugin}, encryption: none}}\naccess: {{apiCidrs: [203.0.113.0/24]}}");
         var rules = plan.Groups.Single(group => group.Name == $"demo-{to}").Rules.Where(rule => rule.SourceGroup == $"demo-{from}").ToList();
         Closed("tcp").ShouldBe(closed);
         Closed("udp").ShouldBeEmpty();

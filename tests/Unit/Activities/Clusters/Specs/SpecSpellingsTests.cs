@@ -31,7 +31,7 @@ public sealed class SpecSpellingsTests
         { "Workers: {Disk_GiB: 1Ti, instance-type: Small}", "workers: {diskGib: 1024, instanceType: small}" },
         { "addons: {volumes: No, coreDNS: OFF, metricsServer: y}", "addOns: {volumes: false, coreDns: false}" },
         { "workers: {labels: {a: no, b: on, c: 1.10}}", "workers: {labels: {a: 'no', b: 'on', c: '1.10'}}" },
-        { "kubernetes: {version: 1.37.1}\noperatingSystem: {version: v4757.2.4}", "kubernetes: {version: v1.37.1}" },
+        { "kubernetes: {version: 1.37.1}\noperatingSystem: {version: v4757.2.6}", "kubernetes: {version: v1.37.1}" },
         { "zone: “CH-DK-2”", "zone: ch-dk-2" },
         { "maintenance: {masters: {start: 4:00, minutes: 1h}, workers: {start: 5 AM}}\nbackup: {everyHours: 1d}", "" },
         { "workers: {taints: [{key: a, value: true, effect: noschedule}]}", "workers: {taints: ['a=true:NoSchedule']}" },
@@ -62,7 +62,7 @@ public sealed class SpecSpellingsTests
         ClusterSpecReader.Read(Edited(spelling), "demo").Workers.Count.ShouldBe(7);
 
         static string Edited(string yaml) =>
-            SpecEditor.WithKubernetesVersion(SpecEditor.WithSkipped(SpecEditor.WithWorkers(yaml, 7), [2]), "v1.36.5");
+            SpecEditor.WithKubernetesVersion(SpecEditor.WithSkipped(SpecEditor.WithWorkers(yaml, 7), [2]), "v1.36.8");
     }
 
     [Theory]

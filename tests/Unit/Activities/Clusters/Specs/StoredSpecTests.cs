@@ -41,7 +41,7 @@ public sealed class StoredSpecTests
             workers: {labels: {a: "true", b: "1.10", c: ""}, skip: [2]}
             access: {oidc: {certificateAuthority: "one\ntwo\n\n three\n"}}
             """;
-        var stored = new StoredSpec("demo", Odd, null, "v1.36.5");
+        var stored = new StoredSpec("demo", Odd, null, "v1.36.8");
         var again = ClusterSpecReader.Bind(stored.ToResolvedYaml(), "demo", isStored: false);
         again.Faults.ShouldBeEmpty();
         JsonSerializer.Serialize(again.Spec).ShouldBe(JsonSerializer.Serialize(stored.Spec));
@@ -89,9 +89,9 @@ public sealed class StoredSpecTests
 
     [Theory]
     [InlineData("kubernetes: {version: v1.30.1}", "v1.30.1", "past its support")]
-    [InlineData("etcd: {version: v3.4.1}", "v1.36.5", "etcd.version")]
-    [InlineData("masters: {count: 2}", "v1.36.5", "masters.count")]
-    [InlineData("colour: red", "v1.36.5", "colour")]
+    [InlineData("etcd: {version: v3.4.1}", "v1.36.8", "etcd.version")]
+    [InlineData("masters: {count: 2}", "v1.36.8", "masters.count")]
+    [InlineData("colour: red", "v1.36.8", "colour")]
     public void A_fault_that_is_stored_is_a_warning_and_may_be_repeated(string yaml, string version, string warning)
     {
         var row = Row(yaml, version);
@@ -178,6 +178,6 @@ public sealed class StoredSpecTests
         return row;
     }
 
-    private static ClusterRow Row(string yaml, string version = "v1.36.5") =>
+    private static ClusterRow Row(string yaml, string version = "v1.36.8") =>
         new() { Name = "demo", SpecYaml = yaml, Version = version, CreatedAt = default };
 }

@@ -17,15 +17,16 @@ public sealed class SupportedVersionsTests
         Enumerable.Range(5, 4).Where(minor => !ClusterSpecRules.Check(new() { Name = "demo", Kubernetes = new() { Version = $"v1.{kubernetes}.0" }, Etcd = new() { Version = $"v3.{minor}.0" } }).Any()).ShouldBe(etcd);
 
     [Theory]
-    [InlineData("ingress", SupportedVersions.NginxIngress)]
-    [InlineData("cluster-autoscaler", SupportedVersions.ClusterAutoscaler)]
-    public void Manifests_and_docs_have_the_stated_version(string addOn, string version)
+    [InlineData("ingress", Pins.Nginx)]
+    [InlineData("cluster-autoscaler", Pins.Autoscaler)]
+    public void Manifests_and_docs_have_the_stated_version(string addOn, string image)
     {
-        string.Concat(AddOnManifests.RenderAll(addOn, TestPlans.Plan())).ShouldContain($":{version}@sha256:");
+        var version = image.Split(':', '@')[1];
+        string.Concat(AddOnManifests.RenderAll(addOn, TestPlans.Plan())).ShouldContain(image);
         File.ReadAllText(Repository.PathOf("docs", "tasks", "manifests-and-charts.md")).ShouldContain(version.TrimStart('v'));
     }
 
     [Fact]
     public void The_autoscaler_fits_the_default_Kubernetes() =>
-        KubernetesVersion.Parse(SupportedVersions.ClusterAutoscaler).Minor.ShouldBe(KubernetesVersion.Parse(SupportedVersions.Kubernetes).Minor);
+        KubernetesVersion.Parse(Pins.Autoscaler.Split(':', '@')[1]).Minor.ShouldBe(KubernetesVersion.Parse(Pins.Kubernetes).Minor);
 }

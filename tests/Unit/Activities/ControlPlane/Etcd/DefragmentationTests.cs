@@ -51,7 +51,7 @@ public sealed class DefragmentationTests
     }
 
     private static EtcdObservation Observe(params (long Size, long Used)[] members) => new(
-        [.. members.Select((member, index) => new EtcdMember($"master-{index + 1}", IsLearner: false, new("42", $"{index + 1}", "1", 7, 5000, 5000, "3.6.17", []) { Size = member.Size * MiB, SizeInUse = member.Used * MiB }))],
+        [.. members.Select((member, index) => new EtcdMember($"master-{index + 1}", IsLearner: false, new("42", $"{index + 1}", "1", 7, 5000, 5000, "3.6.18", []) { Size = member.Size * MiB, SizeInUse = member.Used * MiB }))],
         LinearizableRead: true,
         []);
 }

@@ -37,7 +37,7 @@ public sealed class AddOnManifestsTests
     [InlineData("cluster-autoscaler", "")]
     [InlineData("cilium", "")]
     [InlineData("network-policies", "addOns: {networkPolicies: false}")]
-    [InlineData("network-policies", "network: {plugin: cilium}")]
+    [InlineData("network-policies", "network: {plugin: cilium, encryption: none}")]
     public void An_add_on_that_the_spec_turns_off_has_no_objects(string name, string spec) =>
         AddOnManifests.Render(name, TestPlans.Plan(spec)).ShouldBeEmpty();
 

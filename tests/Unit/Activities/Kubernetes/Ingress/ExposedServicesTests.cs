@@ -26,7 +26,7 @@ public sealed class ExposedServicesTests
     [InlineData("flannel", "{port: 9080}", "kube-network-policies")]
     [InlineData("cilium", "{port: 4240}", "Cilium")]
     public void No_Service_opens_an_internal_port(string plugin, string ports, string holder) =>
-        ExposedServices.Decide(TestPlans.Plan($"network: {{plugin: {plugin}}}"), [Service("a", ports)]).Single().Refusal.ShouldNotBeNull().ShouldContain(holder);
+        ExposedServices.Decide(TestPlans.Plan($"network: {{plugin: {plugin}, encryption: none}}"), [Service("a", ports)]).Single().Refusal.ShouldNotBeNull().ShouldContain(holder);
 
     [Fact]
     public void The_older_Service_keeps_the_port() =>

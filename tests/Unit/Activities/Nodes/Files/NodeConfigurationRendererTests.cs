@@ -72,7 +72,7 @@ public sealed class NodeConfigurationRendererTests
         {
             var text = Encoding.UTF8.GetString(file.Content.Span);
             var isSecret = text.Contains("the key ", StringComparison.Ordinal) || text.Contains("client-key-data", StringComparison.Ordinal)
-                || text.Contains("private service-account", StringComparison.Ordinal) || text.Contains("the-ingress-token", StringComparison.Ordinal) || text.Contains("secretbox", StringComparison.Ordinal) || file.Path.StartsWith(NodePaths.Manifests, StringComparison.Ordinal) || file.Path is NodePaths.KubeletConfig or NodePaths.RegistryLogins;
+                || text.Contains("private service-account", StringComparison.Ordinal) || text.Contains("the-ingress-token", StringComparison.Ordinal) || text.Contains("secretbox", StringComparison.Ordinal) || file.Path.StartsWith(NodePaths.Manifests, StringComparison.Ordinal) || file.Path is NodePaths.KubeletConfig or NodePaths.RegistryLogins or NodePaths.CniConfig or "/etc/systemd/system/kubelet.service";
             file.Mode.ShouldBe(isSecret ? "0600" : "0644", file.Path);
         }
     }
@@ -92,7 +92,7 @@ public sealed class NodeConfigurationRendererTests
     [InlineData("demo-worker-1")]
     public void With_Cilium_a_node_has_nothing_of_flannel_and_no_certificate_for_infra_etcd_unless_it_runs_it(string node, params string[] units)
     {
-        var configuration = Render(node, "network: {plugin: cilium}");
+        var configuration = Render(node, "network: {plugin: cilium, encryption: none}");
         configuration.AllFiles.ShouldAllBe(file => !file.Path.Contains("flannel", StringComparison.Ordinal) && (units.Length > 0 || !file.Path.Contains("etcd", StringComparison.Ordinal)));
         configuration.Units.Select(unit => unit.Name).ShouldBe([.. units, "containerd.service", "masterplan-metadata.service", "kubelet.service"]);
     }

@@ -55,7 +55,7 @@ public sealed class IgnitionConfigTests
     public void User_data_holds_no_secret_and_only_pinned_downloads()
     {
         var key = Masterplan.Activities.Records.SshKey.Create("masterplan@demo");
-        var text = IgnitionConfig.Render(TestPlans.Plan(), TestPlans.Plan().Node("demo-master-1"), new(1, 36, 5), key.PublicKey, Checksums(TestPlans.Plan()));
+        var text = IgnitionConfig.Render(TestPlans.Plan(), TestPlans.Plan().Node("demo-master-1"), new(1, 36, 8), key.PublicKey, Checksums(TestPlans.Plan()));
         text.ShouldNotContain("PRIVATE");
         foreach (var line in key.PrivateKey.Split('\n').Where(line => line.Length > 20))
             text.ShouldNotContain(line);
@@ -71,7 +71,7 @@ public sealed class IgnitionConfigTests
     public void A_mirror_replaces_every_upstream_host()
     {
         var text = Render(TestPlans.Plan("artifacts: {mirror: 'https://mirror.example.org/x/'}"), "demo-worker-1");
-        text.ShouldContain("https://mirror.example.org/x/dl.k8s.io/v1.36.5/bin/linux/amd64/kubelet");
+        text.ShouldContain("https://mirror.example.org/x/dl.k8s.io/v1.36.8/bin/linux/amd64/kubelet");
         text.ShouldNotContain("https://dl.k8s.io");
         text.ShouldNotContain("https://github.com");
     }
@@ -94,7 +94,7 @@ public sealed class IgnitionConfigTests
     public void A_mirror_that_asks_for_a_password_is_left_to_the_time_after_the_first_boot()
     {
         var plan = TestPlans.Plan("artifacts: {mirror: 'https://mirror.example.org/x/'}");
-        var text = IgnitionConfig.Render(plan, plan.Node("demo-worker-1"), new(1, 36, 5), PublicKey, checksums: null);
+        var text = IgnitionConfig.Render(plan, plan.Node("demo-worker-1"), new(1, 36, 8), PublicKey, checksums: null);
         text.ShouldNotContain("mirror.example.org");
     }
 

@@ -52,7 +52,7 @@ public sealed class AuditDetailTests
         [
             "Start 'cluster-bootstrap' version 1 with 1 master, 1 worker, zone: ch-gva-2",
             "Start 'worker-add' version 1 with workers: 1 -> 2, pool: worker",
-            "Start 'cluster-upgrade' version 1 with Kubernetes: v1.36.5 -> v1.37.1",
+            "Start 'cluster-upgrade' version 1 with Kubernetes: v1.36.8 -> v1.37.1",
         ]);
     }
 

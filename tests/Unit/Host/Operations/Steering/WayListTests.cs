@@ -38,7 +38,7 @@ public sealed class WayListTests(SteeredServer fixture) : IClassFixture<SteeredS
 
     private const string CommandsThatMoveNoRun = """
         approvals( list| show)?|runs( list| show| pause| cancel| dismiss)?|schedules( list| pause| resume)?
-        artifacts( list)?|audit( saved)?|groups( limit)?|key-ring( rotate)?|keys( add| remove)?|notifications( add| remove| test)?
+        artifacts( list)?|audit( saved)?|groups( limit)?|key-ring( rotate| code| restore)?|keys( add| remove)?|notifications( add| remove| test)?
         rehearsal( os-update| start| status| stop| serve)?|secrets( list| remove| set)?|users( add| limit| password| remove)?
         workflows( apply| check| diff| export| keep| merge| new| take| templates)?
         completion|doctor|export|forget|help|import|init|kubeconfig|logs|migrate|plan|registry-login|registry-logout

@@ -43,7 +43,7 @@ public sealed class ClusterEndpointsTests(BuiltCluster built) : IClassFixture<Bu
         var certificates = (await GetAsync("/api/clusters/demo/certificates")).AsArray();
         certificates.Select(one => (string)one!["holder"]!).Distinct().ShouldBe(["demo-master-1", "demo-worker-1", "people"], ignoreOrder: true);
         certificates.ShouldAllBe(one => (int)one!["days"]! > 360);
-        (await GetAsync("/api/clusters/demo/backups")).AsArray().ShouldBeEmpty();
+        (await GetAsync("/api/clusters/demo/backups")).AsArray().ShouldHaveSingleItem();
         foreach (var what in new[] { "certificates", "backups" })
             (await Server.SendAsync(HttpMethod.Get, $"/api/clusters/other/{what}", token: await Server.TokenAsync(AccessRole.Viewer))).StatusCode.ShouldBe(HttpStatusCode.NotFound);
     }

@@ -73,7 +73,7 @@ public sealed class StoredSpecsTests : IAsyncLifetime
         adopted["changes"]!.ToJsonString().ShouldContain("etcd.version");
         adopted["steps"]!.ToJsonString().ShouldContain("infra-etcd.service");
         adopted["newerDefaults"]!.AsArray().Select(newer => $"{newer!["field"]}")
-            .ShouldBe(["addOns.volumes", "addOns.networkPolicies", "addOns.loadBalancers", "addOns.trafficProbe", "maintenance.extraReplicas", "repair.enabled"]);
+            .ShouldBe(["addOns.ingress", "addOns.volumes", "addOns.networkPolicies", "addOns.loadBalancers", "addOns.trafficProbe", "maintenance.extraReplicas", "repair.enabled"]);
     }
 
     [Fact]
@@ -99,7 +99,7 @@ public sealed class StoredSpecsTests : IAsyncLifetime
     }
 
     private Task StoreAsync(string name, string yaml, string? resolved) => ChangeAsync(database => database.Clusters.Add(
-        new() { Name = name, SpecYaml = yaml, Resolved = resolved, Version = "v1.36.5", CreatedAt = DateTimeOffset.UnixEpoch }));
+        new() { Name = name, SpecYaml = yaml, Resolved = resolved, Version = "v1.36.8", CreatedAt = DateTimeOffset.UnixEpoch }));
 
     private async Task ChangeAsync(Action<ClusterDatabase> change)
     {

@@ -35,13 +35,13 @@ public sealed class FormTests
     }
 
     [Fact]
-    public async Task A_new_cluster_can_start_from_a_preset_and_only_a_plan_with_NGINX_warns_of_it()
+    public async Task A_new_cluster_can_start_from_a_preset()
     {
         await using var server = await TestServer.StartWithCloudAsync();
         var offer = (await server.PageAsync("/clusters/new", AccessRole.Operator)).Text();
         offer.ShouldMatch("Trial .* CHF 49 a month Production .* CHF 373 a month Defaults");
 
-        foreach (var (query, nodes, warns) in new[] { ("?preset=trial", 1, false), ("?preset=production", 3, false), ("", 3, true) })
+        foreach (var (query, nodes) in new[] { ("?preset=trial", 1), ("?preset=production", 3), ("", 3) })
         {
             var form = await server.PageAsync($"/clusters/new{query}", AccessRole.Operator);
             var yaml = WebUtility.HtmlDecode(form.Split("</textarea>")[^2].Split('>')[^1]);
@@ -50,7 +50,7 @@ public sealed class FormTests
 
             plan.Status.ShouldBe(HttpStatusCode.OK, plan.Page.Text());
             plan.Page.Text().ShouldMatch($"Nodes .* {nodes} masters?, ");
-            plan.Page.Contains("NGINX, which has known advisories").ShouldBe(warns, query);
+            plan.Page.ShouldNotContain("advisories");
             yaml.Contains("protected: true").ShouldBe(query.EndsWith("production"));
         }
 
@@ -61,7 +61,7 @@ public sealed class FormTests
     [Fact]
     public void Losses_come_first_in_a_plan_and_deletions_before_other_changes()
     {
-        var preview = new BootstrapPreview("demo", "ch-gva-2", "v1.36.5", 1, 1, [])
+        var preview = new BootstrapPreview("demo", "ch-gva-2", "v1.36.8", 1, 1, [])
         {
             Losses = ["The disk of demo-worker-1.", "A pod."],
             Warnings = ["A warning."],

@@ -15,7 +15,7 @@ namespace Masterplan.Host.Tests.Server.Pages;
 public sealed class RejectionTests
 {
     private const string Upgraded = """
-        kubernetes: {version: v1.36.6}
+        kubernetes: {version: v1.36.9}
         masters: {count: 1}
         workers: {count: 1}
         addOns: {coreDns: false, metricsServer: false, ingress: none, volumes: false}
@@ -26,7 +26,7 @@ public sealed class RejectionTests
          "options": {"incidentStrategyType": "ContinueWithIncidentsStrategy"},
          "root": {"id": "Upgrade", "type": "Masterplan.RunOperation",
           "operation": {"expression": {"type": "Literal", "value": "cluster-upgrade"}},
-          "inputs": {"expression": {"type": "Literal", "value": "{\"version\": \"v1.36.6\"}"}}}}
+          "inputs": {"expression": {"type": "Literal", "value": "{\"version\": \"v1.36.9\"}"}}}}
         """;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -42,7 +42,7 @@ public sealed class RejectionTests
         await built.InitializeAsync();
         var server = built.Server;
         await AskAfterAsync(server, workflow, after);
-        var run = await StartAsync(server, "/clusters/demo/upgrade", ("value", "v1.36.6"));
+        var run = await StartAsync(server, "/clusters/demo/upgrade", ("value", "v1.36.9"));
         await DecideAsync(server, run, "reject");
 
         var page = await FirstPageAsync(server);
@@ -52,8 +52,8 @@ public sealed class RejectionTests
         var form = Regex.Match(page, $"href=\"([^\"]+)\">{choice}<").Groups[1].Value;
         if (choice == "Continue")
         {
-            (await server.PageAsync(form, AccessRole.Operator)).ShouldContain("value=\"v1.36.6\" selected");
-            await DecideAsync(server, await StartAsync(server, form, ("value", "v1.36.6")), "approve");
+            (await server.PageAsync(form, AccessRole.Operator)).ShouldContain("value=\"v1.36.9\" selected");
+            await DecideAsync(server, await StartAsync(server, form, ("value", "v1.36.9")), "approve");
         }
         else
         {

@@ -22,13 +22,13 @@ public sealed class RestoreFormTests
         var restore = Operation.Of<RestoreOperation>();
         var field = (await restore.FieldsAsync(new(server.Services, RunInput.Of("demo"), Token))).ShouldHaveSingleItem();
         field.Value.ShouldBe(good);
-        field.Labels[safety].ShouldEndWith("UTC, Kubernetes v1.36.5, before a restore)");
+        field.Labels[safety].ShouldEndWith("UTC, Kubernetes v1.36.8, before a restore)");
     }
 
     private static async Task<string> TakeAsync(TestServer server, string run, bool isBeforeRestore)
     {
         var backups = server.Services.GetRequiredService<EtcdBackups>();
-        var id = await backups.BeginAsync("demo", run, "v1.36.5", isBeforeRestore, Token);
+        var id = await backups.BeginAsync("demo", run, "v1.36.8", isBeforeRestore, Token);
         await backups.CompleteAsync("demo", id, [], Token);
         return id;
     }

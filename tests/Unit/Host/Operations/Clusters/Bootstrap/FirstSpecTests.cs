@@ -32,7 +32,7 @@ public sealed class FirstSpecTests
     [InlineData(FirstSpec.Trial)]
     [InlineData(FirstSpec.Production)]
     public void The_version_is_a_confirmed_release(string preset) =>
-        new FirstSpec("no") { Preset = preset }.Check().Kubernetes.Version.ShouldBe("v1.36.6");
+        new FirstSpec("no") { Preset = preset }.Check().Kubernetes.Version.ShouldBe("v1.36.8");
 
     [Fact]
     public void A_closed_API_admits_only_the_operator()
@@ -46,19 +46,19 @@ public sealed class FirstSpecTests
     }
 
     [Theory]
-    [InlineData("trial", "", "warning", "is not encrypted")]
-    [InlineData("trial", "backend", "ok", "is not encrypted")]
+    [InlineData("trial", "", "ok", "is encrypted")]
+    [InlineData("trial", "backend", "ok", "is encrypted")]
     [InlineData("production", "", "ok", "is encrypted")]
     [InlineData("production", "backend", "ok", "is encrypted")]
     [InlineData("production", "no: #1", "ok", "is encrypted")]
-    public void The_doctor_says_whether_a_preset_encrypts_pod_traffic(string preset, string network, string status, string text)
+    public void The_doctor_says_that_each_preset_encrypts_pod_traffic(string preset, string network, string status, string text)
     {
         var first = new FirstSpec("no") { Preset = preset, PrivateNetwork = network };
 
         var line = DoctorLine.Of(NetworkCheck.Of(first.Check(), isBuilt: false));
 
         (first.Check().Network.Private, line.Status).ShouldBe((network, status));
-        first.Check().Network.UsesWireGuard().ShouldBe(preset == FirstSpec.Production);
+        first.Check().Network.UsesWireGuard().ShouldBeTrue();
         line.Message.ShouldContain(text);
     }
 

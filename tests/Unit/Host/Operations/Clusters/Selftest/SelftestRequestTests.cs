@@ -22,10 +22,10 @@ public sealed class SelftestRequestTests
     }
 
     [Theory]
-    [InlineData("v1.36.5", false)]
+    [InlineData("v1.36.8", false)]
     [InlineData("v1.36.4", false)]
     [InlineData("v1.38.0", false)]
-    [InlineData("v1.36.6", true)]
+    [InlineData("v1.36.9", true)]
     [InlineData("v1.37.1", true)]
     public void Target_is_one_upgrade_away(string version, bool isTaken) =>
         (Record.Exception(() => Read(new(Version: version))) is null).ShouldBe(isTaken);

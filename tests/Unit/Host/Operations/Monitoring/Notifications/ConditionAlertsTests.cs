@@ -8,7 +8,7 @@ public sealed class ConditionAlertsTests
 {
     private static readonly ClusterStatus Well = new()
     {
-        Cluster = "demo", Version = "v1.36.5", Zone = "ch-gva-2", Nodes = [], Etcd = [], SecurityGroups = [], Maintenance = [],
+        Cluster = "demo", Version = "v1.36.8", Zone = "ch-gva-2", Nodes = [], Etcd = [], SecurityGroups = [], Maintenance = [],
         Backup = new(null, null, 24, OverdueHours: 1), CertificateDays = 29,
     };
 

@@ -22,7 +22,7 @@ public sealed class HealthVerdictTests
     {
         var status = new ClusterStatus
         {
-            Cluster = "demo", Version = "v1.36.5", Zone = "ch-gva-2", Nodes = [], Etcd = [], SecurityGroups = [], Maintenance = [],
+            Cluster = "demo", Version = "v1.36.8", Zone = "ch-gva-2", Nodes = [], Etcd = [], SecurityGroups = [], Maintenance = [],
             Backup = new(null, null, 24, 0),
             ApiServer = hasApi ? "https://192.0.2.1" : null,
             CreatedAt = isFirstRun ? Noon : Noon.AddDays(-1),

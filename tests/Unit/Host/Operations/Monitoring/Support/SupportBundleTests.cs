@@ -50,7 +50,7 @@ public sealed class SupportBundleTests
         files["nodes/demo-worker-1/flanneld.service.log"].ShouldContain(Redactor.Mark);
         files["missing.txt"].ShouldBe("The logs of demo-worker-2: It is away.\n");
         $"{JsonNode.Parse(files["spec.json"])!["workers"]!["count"]}".ShouldBe("2");
-        $"{JsonNode.Parse(files["versions.json"])!["kubernetes"]}".ShouldBe("v1.36.5");
+        $"{JsonNode.Parse(files["versions.json"])!["kubernetes"]}".ShouldBe("v1.36.8");
         files.Keys.ShouldContain(name => name.EndsWith($"cluster-bootstrap-{run}.json", StringComparison.Ordinal));
         var all = Encoding.UTF8.GetBytes(string.Join('\n', files.Values));
         needles.Where(needle => all.AsSpan().IndexOf(needle) >= 0).Select(Encoding.UTF8.GetString).ShouldBeEmpty();

@@ -6,6 +6,7 @@ using Masterplan.Operations.Access;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
 using Masterplan.Server.Api;
+using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Host.Tests.Server.Pages.Schedules;
@@ -46,6 +47,8 @@ public sealed class RunNowTests(BuiltCluster built) : IClassFixture<BuiltCluster
     public async Task A_shipped_schedule_plans_the_clusters_that_are_due()
     {
         var plans = Server.Services.GetRequiredService<SchedulePlans>();
+        await using var database = await Server.Services.GetRequiredService<IDbContextFactory<ClusterDatabase>>().CreateDbContextAsync(Token);
+        await database.Backups.ExecuteDeleteAsync(Token);
 
         var backup = await plans.ReadAsync(WorkflowIds.Backup, Token);
         var renewal = await plans.ReadAsync(WorkflowIds.Renewal, Token);

@@ -8,7 +8,7 @@ metadata:
     component: kube-apiserver
     tier: node
   # The kubelet restarts this pod only if its uid changes.
-  uid: "1693c6dd513f3503670178834564afa7"
+  uid: "cb95100be9030fa812d83045c56de68d"
 spec:
   hostNetwork: true
   priorityClassName: system-node-critical
@@ -22,7 +22,7 @@ spec:
       type: RuntimeDefault
   containers:
   - name: kube-apiserver
-    image: registry.k8s.io/kube-apiserver:v1.36.5
+    image: registry.k8s.io/kube-apiserver:v1.36.8
     imagePullPolicy: IfNotPresent
     command:
     - kube-apiserver

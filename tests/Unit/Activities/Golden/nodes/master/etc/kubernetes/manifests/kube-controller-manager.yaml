@@ -8,7 +8,7 @@ metadata:
     component: kube-controller-manager
     tier: node
   # The kubelet restarts this pod only if its uid changes.
-  uid: "0b8c451c81c94c8d57923a8f33377b57"
+  uid: "7d5eb57e7e3caa62f56f785c2647b26f"
 spec:
   hostNetwork: true
   priorityClassName: system-node-critical
@@ -22,7 +22,7 @@ spec:
       type: RuntimeDefault
   containers:
   - name: kube-controller-manager
-    image: registry.k8s.io/kube-controller-manager:v1.36.5
+    image: registry.k8s.io/kube-controller-manager:v1.36.8
     imagePullPolicy: IfNotPresent
     command:
     - kube-controller-manager

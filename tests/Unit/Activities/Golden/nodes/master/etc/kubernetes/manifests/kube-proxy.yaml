@@ -8,7 +8,7 @@ metadata:
     component: kube-proxy
     tier: node
   # The kubelet restarts this pod only if its uid changes.
-  uid: "89da2d76766aca2995958a0e04eeaef5"
+  uid: "31c22cb28e0d27692ec67cac289b2a30"
 spec:
   hostNetwork: true
   priorityClassName: system-node-critical
@@ -22,7 +22,7 @@ spec:
       type: Unconfined
   containers:
   - name: kube-proxy
-    image: registry.k8s.io/kube-proxy:v1.36.5
+    image: registry.k8s.io/kube-proxy:v1.36.8
     imagePullPolicy: IfNotPresent
     command:
     - kube-proxy

@@ -8,7 +8,7 @@ metadata:
     component: kube-scheduler
     tier: node
   # The kubelet restarts this pod only if its uid changes.
-  uid: "4e36ad74ce183a98106679dc6db9eee3"
+  uid: "fb1c6a48d73bf1674702aff74adf9969"
 spec:
   hostNetwork: true
   priorityClassName: system-node-critical
@@ -22,7 +22,7 @@ spec:
       type: RuntimeDefault
   containers:
   - name: kube-scheduler
-    image: registry.k8s.io/kube-scheduler:v1.36.5
+    image: registry.k8s.io/kube-scheduler:v1.36.8
     imagePullPolicy: IfNotPresent
     command:
     - kube-scheduler

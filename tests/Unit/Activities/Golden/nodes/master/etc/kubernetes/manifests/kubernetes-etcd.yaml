@@ -8,7 +8,7 @@ metadata:
     component: kubernetes-etcd
     tier: node
   # The kubelet restarts this pod only if its uid changes.
-  uid: "245153c983b41205df501cef28940e3e"
+  uid: "10f174b0d84422ff6a1debe1010b3a9c"
 spec:
   hostNetwork: true
   priorityClassName: system-node-critical
@@ -22,7 +22,7 @@ spec:
       type: RuntimeDefault
   containers:
   - name: kubernetes-etcd
-    image: gcr.io/etcd-development/etcd:v3.6.17
+    image: gcr.io/etcd-development/etcd:v3.6.18
     imagePullPolicy: IfNotPresent
     command:
     - /usr/local/bin/etcd

@@ -23,7 +23,6 @@ podPidsLimit: 4096
 protectKernelDefaults: true
 readOnlyPort: 0
 resolvConf: /run/systemd/resolve/resolv.conf
-rotateCertificates: false
 seccompDefault: true
 serverTLSBootstrap: false
 shutdownGracePeriod: 45s
@@ -37,10 +36,10 @@ tlsCertFile: /etc/kubernetes/pki/kubelet.crt
 tlsCipherSuites:
 - TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256
 - TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384
-- TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256
+- TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305
 - TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256
 - TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384
-- TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256
+- TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305
 tlsMinVersion: VersionTLS12
 tlsPrivateKeyFile: /etc/kubernetes/pki/kubelet.key
 volumePluginDir: /var/lib/kubelet/volumeplugins

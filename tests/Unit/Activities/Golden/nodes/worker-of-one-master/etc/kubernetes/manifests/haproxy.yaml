@@ -8,7 +8,7 @@ metadata:
     component: haproxy
     tier: node
   # The kubelet restarts this pod only if its uid changes.
-  uid: "324e3b5aa3477c4254896ba56b388075"
+  uid: "39f2c8fc0689050eae3779491157b88b"
 spec:
   hostNetwork: true
   priorityClassName: system-node-critical
@@ -22,7 +22,7 @@ spec:
       type: RuntimeDefault
   containers:
   - name: haproxy
-    image: docker.io/library/haproxy:3.2.27-alpine
+    image: docker.io/library/haproxy:3.2.31-alpine
     imagePullPolicy: IfNotPresent
     command:
     - haproxy

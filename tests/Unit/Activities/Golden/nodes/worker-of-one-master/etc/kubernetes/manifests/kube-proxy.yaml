@@ -8,7 +8,7 @@ metadata:
     component: kube-proxy
     tier: node
   # The kubelet restarts this pod only if its uid changes.
-  uid: "f1488ac2fb2a4864a714e4b1ef7fe915"
+  uid: "16d2918cb9658d0a67796f5ee251c408"
 spec:
   hostNetwork: true
   priorityClassName: system-node-critical
@@ -22,7 +22,7 @@ spec:
       type: Unconfined
   containers:
   - name: kube-proxy
-    image: registry.k8s.io/kube-proxy:v1.36.5
+    image: registry.k8s.io/kube-proxy:v1.36.8
     imagePullPolicy: IfNotPresent
     command:
     - kube-proxy

@@ -8,7 +8,7 @@ metadata:
     component: kube-proxy
     tier: node
   # The kubelet restarts this pod only if its uid changes.
-  uid: "8bbda5c8b111a2cfffb2eb1a45ba1003"
+  uid: "27abc27672bc41672bf2e1967e319cfa"
 spec:
   hostNetwork: true
   priorityClassName: system-node-critical
@@ -22,7 +22,7 @@ spec:
       type: Unconfined
   containers:
   - name: kube-proxy
-    image: registry.k8s.io/kube-proxy:v1.36.5
+    image: registry.k8s.io/kube-proxy:v1.36.8
     imagePullPolicy: IfNotPresent
     command:
     - kube-proxy

@@ -1,0 +1,24 @@
+using Masterplan.Activities.Health.Findings;
+using Masterplan.Activities.Specs;
+
+namespace Masterplan.Operations.Monitoring.Status;
+
+/// <summary>A cluster changes only when somebody asks, so its unsafe values are work that is due.</summary>
+internal static class ExposureConditions
+{
+    public static IEnumerable<Condition> Of(ClusterStatus status) => status.Exposures.Select(exposure => Of(exposure, status));
+
+    private static Condition Of(Exposure exposure, ClusterStatus status)
+    {
+        var due = new Condition($"exposure/{exposure.Field}", "exposure")
+        {
+            Kind = ConditionKind.Care,
+            Alert = $"Cluster '{status.Cluster}' has an unsafe value in {exposure.Field}",
+        };
+        due = due.Fails("A default of an earlier release is unsafe", exposure.Risk);
+        if (status.NewerDefaults.Any(newer => newer.IsAdoptable && newer.Field == exposure.Field))
+            return due.AdviseCommand($"bootstrap {status.Cluster} --adopt-defaults", "ends that");
+
+        return due.Advise(exposure.ByHand ?? $"Write a safe value into {exposure.Field}.");
+    }
+}
