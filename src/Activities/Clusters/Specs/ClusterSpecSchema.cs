@@ -67,11 +67,11 @@ public static class ClusterSpecSchema
             new() { ["type"] = "array", ["items"] = new JsonObject { ["type"] = "integer" }, ["default"] = new JsonArray() },
         IReadOnlyList<WorkerPoolSpec> =>
             new() { ["type"] = "array", ["items"] = Describe(new WorkerPoolSpec()), ["default"] = new JsonArray() },
-        IReadOnlyList<SpecItem> => new()
+        IReadOnlyList<SpecItem> items => new()
         {
             ["type"] = "array",
             ["items"] = Describe(Activator.CreateInstance(SpecItem.TypeIn(member.PropertyType)!)!),
-            ["default"] = new JsonArray(),
+            ["default"] = new JsonArray([.. items.Select(WithoutDefaults)]),
         },
         SpecTree => new() { ["type"] = "object", ["default"] = new JsonObject() },
         IDictionary when member.IsDefined(typeof(SettingAttribute)) => new()
@@ -83,6 +83,15 @@ public static class ClusterSpecSchema
         IDictionary => new() { ["type"] = "object", ["additionalProperties"] = Text(), ["default"] = new JsonObject() },
         _ => throw new InvalidOperationException($"A spec cannot hold a {value.GetType().Name}."),
     };
+
+    private static JsonObject WithoutDefaults(SpecItem item)
+    {
+        var members = JsonSerializer.SerializeToNode<object>(item, JsonSerializerOptions.Web)!.AsObject();
+        var defaults = JsonSerializer.SerializeToNode(Activator.CreateInstance(item.GetType()), JsonSerializerOptions.Web)!;
+        foreach (var (name, _) in members.Where(member => JsonNode.DeepEquals(member.Value, defaults[member.Key])).ToList())
+            members.Remove(name);
+        return members;
+    }
 
     private static JsonObject Text() => new() { ["type"] = "string" };
 }

@@ -72,6 +72,7 @@ internal static class SpecReference
     {
         var value = schema["default"] switch
         {
+            JsonArray items when items.OfType<JsonObject>().Any() => items.ToJsonString(),
             JsonArray items => $"[{string.Join(", ", items)}]",
             var other => other!.ToString().Split("@sha256:")[0],
         };
