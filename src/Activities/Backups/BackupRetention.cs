@@ -45,14 +45,18 @@ internal sealed record BackupRetention(BackupSpec Spec, DateTimeOffset Now, IRea
     }
 
     /// <summary>
-    /// The first of each period, preferably with volumes. Periods without a backup do not count,
-    /// so an outage erases no history. Tick 0 is a Monday.
+    /// The last of each period, preferably with volumes. The newest period keeps its first, because its last is kept anyway.
+    /// Periods without a backup do not count, so an outage erases no history. Tick 0 is a Monday.
     /// </summary>
-    private IEnumerable<Dated> OnePer(TimeSpan period, List<Dated> newestFirst) =>
-        from one in newestFirst
-        where !IsMisdated(one.Time)
-        group one by one.Time.UtcTicks / period.Ticks into same
-        select same.MinBy(one => (one.IsInterim, one.Time))!;
+    private IEnumerable<Dated> OnePer(TimeSpan period, List<Dated> newestFirst)
+    {
+        var periods = newestFirst.Where(one => !IsMisdated(one.Time)).GroupBy(one => one.Time.UtcTicks / period.Ticks).ToList();
+        return
+        [
+            .. periods.Take(1).Select(same => same.MinBy(one => (one.IsInterim, one.Time))!),
+            .. periods.Skip(1).Select(same => same.MaxBy(one => (!one.IsInterim, one.Time))!),
+        ];
+    }
 
     private bool IsChecked(EtcdBackup backup) =>
         backup is { IsBeforeRestore: false, HasUncheckedKeys: false } && !IsMisdated(backup.TakenAt);

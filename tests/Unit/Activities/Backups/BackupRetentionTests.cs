@@ -29,12 +29,32 @@ public sealed class BackupRetentionTests
         kinds.Count(kind => kind == DueBackup.Full).ShouldBe(28);
         kept.Select(backup => backup.Id[6..13]).ShouldBe(
         [
-            "11-0003", "18-0003", "25-0003",
+            "17-0003", "24-0003", "25-0003",
             "29-0003", "30-0003", "31-0003",
-            "31-2103", "31-2203", "31-2303",
+            "31-2148", "31-2248", "31-2303",
             "31-2333", "31-2348",
         ]);
         new BackupRetention(Thinned, Monday.AddYears(1), kept).Surplus().ShouldBeEmpty();
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(13)]
+    public void A_series_of_backups_on_each_day_spares_the_last_one_of_an_earlier_day(int days)
+    {
+        var lastOfMonday = At(Monday.AddHours(9));
+        List<EtcdBackup> kept = [At(Monday), lastOfMonday];
+
+        foreach (var now in Enumerable.Range(0, days * 8).Select(number => Monday.AddDays(1 + (number / 8)).AddMinutes(number % 8)))
+        {
+            kept.Add(At(now));
+            var surplus = new BackupRetention(new(), now, kept).Surplus();
+            kept.RemoveAll(backup => surplus.Contains(backup.Id));
+        }
+
+        kept.ShouldContain(lastOfMonday);
+        kept.ShouldContain(backup => backup.TakenAt == Monday.AddDays(days));
     }
 
     [Fact]
