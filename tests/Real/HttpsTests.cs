@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using Masterplan.Lab.Linux;
 using Masterplan.Real.Harness;
-using Masterplan.Tests.Support;
 
 namespace Masterplan.Real;
 
@@ -20,7 +19,6 @@ public sealed class HttpsTests(RealCluster cluster) : RealTests(cluster)
     [RealFact]
     public async Task A_site_gets_its_certificate_and_is_redirected_while_it_has_tls()
     {
-        await Tool.RunAsync(Repository.PathOf("tests/Support/install-packages"), "pebble", "lego", "curl");
         await Cluster.BuildOnceAsync(workers: 1);
         await ServeAdmissionPoliciesAsync();
         var solverPort = FreePort();

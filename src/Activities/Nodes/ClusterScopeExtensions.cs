@@ -1,3 +1,4 @@
+using Masterplan.Activities.Ingress;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Pki;
 using Masterplan.Activities.Records;
@@ -23,6 +24,7 @@ public static class ClusterScopeExtensions
         var memory = await scope.NodeAsync(name);
         var address = await scope.AddressAsync(name);
         var instanceId = (await scope.FindInstanceAsync(name))!.ResourceId!;
+        var ingressIp = !isMaster && scope.Plan.Spec.AnswersAtIngressAddress() ? await IngressAddress.EntryAsync(scope) : null;
         return NodeConfigurationRenderer.Render(new(
             scope.Plan,
             node,
@@ -45,6 +47,7 @@ public static class ClusterScopeExtensions
             RegistryLogins = scope.Secrets.RegistryLogins(scope.Cluster),
             SigningAuthority = isMaster && scope.Plan.Spec.SignsRequests() ? scope.Secrets.SigningAuthority(scope.Cluster) : null,
             IngressToken = !isMaster && scope.Plan.Spec.GuardsIngress() ? scope.Secrets.IngressToken(scope.Cluster) : null,
+            IngressAddress = ingressIp?.Address,
         });
     }
 

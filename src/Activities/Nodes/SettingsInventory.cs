@@ -5,7 +5,7 @@ using Masterplan.Activities.Specs;
 namespace Masterplan.Activities.Nodes;
 
 /// <summary>
-/// A file on the node with the user's files that Masterplan wrote, and the values that the sysctls had
+/// A file on the node with the user's files and the optional units that Masterplan wrote, and the values that the sysctls had
 /// before. Each entry is added before its change is made, so that any later step can take the change back.
 /// </summary>
 internal sealed record SettingsInventory(List<string> Files, Dictionary<string, string?> Sysctls)
@@ -69,9 +69,8 @@ internal sealed record SettingsInventory(List<string> Files, Dictionary<string, 
             return;
 
         var present = await node.InspectAsync(stray, scope.CancellationToken);
-        if (present.ContainsKey(SettingsFiles.UnitPath))
-            await node.MustRunAsync(
-                scope.CancellationToken, "systemctl", "disable", "--now", SettingsFiles.Unit);
+        foreach (var unit in NodeUnits.Optional.Where(unit => present.ContainsKey($"{NodePaths.Units}/{unit}")))
+            await node.MustRunAsync(scope.CancellationToken, "systemctl", "disable", "--now", unit);
 
         await scope.RemoveAsync(node, [.. stray.Where(present.ContainsKey)]);
         inventory.Files.RemoveAll(stray.Contains);
@@ -101,7 +100,7 @@ internal sealed record SettingsInventory(List<string> Files, Dictionary<string, 
     {
         var files = SettingsFiles.Render(configuration.Settings).Select(file => file.Path);
         var units = configuration.Units
-            .Where(unit => unit.Name == SettingsFiles.Unit)
+            .Where(unit => NodeUnits.Optional.Contains(unit.Name))
             .Select(unit => unit.File.Path);
 
         return files.Concat(units);

@@ -43,8 +43,11 @@ public sealed record Machine(Guid Id, string Name, string Address, string UserDa
 public interface IFirewall
 {
     /// <summary>All other traffic from outside the machine must be dropped. Called after each change; must return quickly.</summary>
-    void Apply(IReadOnlyDictionary<Guid, IReadOnlyList<AllowedTraffic>> machines);
+    void Apply(IReadOnlyDictionary<Guid, MachineTraffic> machines);
 }
+
+/// <summary>A machine cannot reach the managed elastic IPs that it holds.</summary>
+public sealed record MachineTraffic(IReadOnlyList<AllowedTraffic> Allowed, IReadOnlyList<string> ElasticIps);
 
 /// <summary>Sources are CIDRs. Ports are null if the protocol has none.</summary>
 public sealed record AllowedTraffic(string Protocol, int? StartPort, int? EndPort, IReadOnlyList<string> Sources);

@@ -34,6 +34,35 @@ public sealed class IngressTests
 
     [Fact]
     [Trait("Length", "long")]
+    public async Task A_worker_answers_at_the_address_for_as_long_as_the_cluster_has_it()
+    {
+        await using var stage = new Stage();
+        await stage.SucceedAsPlannedAsync(Bootstrap(stage, Stable));
+        var address = (await stage.SucceedAsync("status demo")).Summary["ingressAddress"];
+        var worker = await stage.MachineAsync("demo-worker-1");
+        const string ReachedTraefik = "returned error: 404";
+
+        (await RequestAsync()).ShouldContain(ReachedTraefik);
+        await RunAsync("systemctl", "stop", "masterplan-ingress-address.service");
+        (await RequestAsync()).ShouldContain("Failed to connect");
+        await stage.SucceedAsync("bootstrap demo");
+        (await RequestAsync()).ShouldContain(ReachedTraefik);
+
+        await stage.SucceedAsPlannedAsync(Bootstrap(stage, "ingress: traefik"));
+        worker.Network.LoopbackAddress.ShouldBeEmpty();
+        await stage.ShouldHaveNothingToDoAsync();
+
+        Task<string> RequestAsync() => RunAsync("curl", "--header", "Host: shop", "--url", $"http://{address}/");
+
+        async Task<string> RunAsync(params string[] command)
+        {
+            await using var door = await stage.DoorAsync("demo-worker-1");
+            return (await door.RunAsync(new(command), TestContext.Current.CancellationToken)).Error;
+        }
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
     public async Task The_ports_and_the_default_class_follow_the_active_controller()
     {
         await using var stage = new Stage();

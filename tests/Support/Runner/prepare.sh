@@ -7,6 +7,10 @@ base_programs=(awk base64 basename bash cat chmod chown cp cut date dd df dirnam
     test timeout touch tr true uniq wc xargs)
 
 install_packages() {
+    # Debian's mirrors are out of reach from inside the lab.
+    if [ "$set" = all ] && is_among Real "${suites[@]}"; then
+        tests/Support/install-packages pebble lego || return
+    fi
     if [ "$chosen" = Real ] || [ "$set" = sample ]; then
         tests/Support/install-packages openssl promtool:prometheus /usr/share/zoneinfo/Europe/Zurich:tzdata
         return

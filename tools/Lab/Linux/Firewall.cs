@@ -25,7 +25,7 @@ internal sealed class Firewall(BaseImage image, LabFolder folder) : IAsyncDispos
     }
 
     /// <summary>Puts rules in place, one node after the other, in the background.</summary>
-    public void Apply(IReadOnlyList<(string Space, IReadOnlyList<AllowedTraffic> Traffic)> nodes)
+    public void Apply(IReadOnlyList<(string Space, MachineTraffic Traffic)> nodes)
     {
         lock (gate)
         {
@@ -35,11 +35,12 @@ internal sealed class Firewall(BaseImage image, LabFolder folder) : IAsyncDispos
 
     public async ValueTask DisposeAsync() => await last;
 
-    private static string Render(IReadOnlyList<AllowedTraffic> traffic)
+    private static string Render(MachineTraffic traffic)
     {
-        var rules = traffic.Where(allowed => allowed.Sources.Count > 0)
+        var unreachable = traffic.ElasticIps.Select(address => $"-A security-groups -s {address} -j DROP\n");
+        var rules = traffic.Allowed.Where(allowed => allowed.Sources.Count > 0)
             .Select(allowed => $"-A security-groups -s {string.Join(',', allowed.Sources)} {Match(allowed)} -j ACCEPT\n");
-        return Table($"{Established}{string.Concat(rules)}-A security-groups -j DROP\n");
+        return Table($"{string.Concat(unreachable)}{Established}{string.Concat(rules)}-A security-groups -j DROP\n");
     }
 
     /// <summary>Naming a chain empties it, all in one transaction.</summary>
@@ -52,7 +53,7 @@ internal sealed class Firewall(BaseImage image, LabFolder folder) : IAsyncDispos
         _ => $"-p {allowed.Protocol}",
     };
 
-    private async Task ApplyAsync(Task before, IReadOnlyList<(string Space, IReadOnlyList<AllowedTraffic> Traffic)> nodes)
+    private async Task ApplyAsync(Task before, IReadOnlyList<(string Space, MachineTraffic Traffic)> nodes)
     {
         await before;
         foreach (var (space, traffic) in nodes)

@@ -85,7 +85,7 @@ internal sealed class LinuxMachines : IMachines, IFirewall, IAsyncDisposable
     public Task CopyVolumeAsync(Guid source, Guid copy, CancellationToken cancellationToken) =>
         volumes.CopyAsync(source, copy, Nodes);
 
-    public void Apply(IReadOnlyDictionary<Guid, IReadOnlyList<AllowedTraffic>> machines) =>
+    public void Apply(IReadOnlyDictionary<Guid, MachineTraffic> machines) =>
         firewall.Apply([.. nodes.Where(node => node.Value.Space.Length > 0 && machines.ContainsKey(node.Key)).Select(
             node => (node.Value.Space, machines[node.Key]))]);
 

@@ -14,7 +14,7 @@ internal sealed record OpenQuestion(string Id, string Text)
         new("api-address", "Does the health check of the API's elastic IP accept the API servers?");
 
     public static OpenQuestion OwnAddress { get; } =
-        new("own-address", "Does a worker reach the elastic IP that it holds?");
+        new("own-address", "Does a worker reach its own site at the elastic IP of ingress?");
 
     public static OpenQuestion VolumeKey { get; } =
         new("volume-key", "Does the volume key's rule for its zone admit the driver?");

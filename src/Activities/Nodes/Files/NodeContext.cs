@@ -36,6 +36,9 @@ public sealed record NodeContext(
     /// <summary>haproxy shows it to the ingress controller. Null on masters, and if the controller asks for none.</summary>
     public string? IngressToken { get; init; }
 
+    /// <summary>The elastic IP of ingress, if this node answers at it.</summary>
+    internal string? IngressAddress { get; init; }
+
     /// <summary>The user's own settings. Without a value, those of the spec.</summary>
     internal NodeSettings Settings { get => field ?? NodeSettings.Of(Spec, Node.Pool); init; }
 

@@ -11,6 +11,10 @@ internal static class NodeUnits
     public const string Containerd = "containerd.service";
     public const string Kubelet = "kubelet.service";
     public const string MetadataFilter = "masterplan-metadata.service";
+    public const string IngressAddress = "masterplan-ingress-address.service";
+
+    /// <summary>A change of the spec can remove these from a node.</summary>
+    public static IReadOnlyList<string> Optional { get; } = [SettingsFiles.Unit, IngressAddress];
 
     public static IReadOnlyList<NodeUnit> Render(NodeContext context, IReadOnlyList<NodeFile> files) =>
     [
@@ -21,6 +25,7 @@ internal static class NodeUnits
         new(Containerd, TextFile.Readable($"{NodePaths.Units}/{Containerd}.d/10-masterplan.conf",
             ContainerdDropIn(InputsHash.Of(files, NodePaths.ContainerdConfig)))),
         .. context.Spec.HidesMetadata() ? [Unit(MetadataFilter, MetadataFilterUnit)] : Array.Empty<NodeUnit>(),
+        .. context.IngressAddress is null ? Array.Empty<NodeUnit>() : [Unit(IngressAddress, IngressAddressUnit(context.IngressAddress))],
         .. SettingsFiles.Units(context.Settings, files),
         OfKubelet(context, files),
     ];
@@ -123,6 +128,23 @@ internal static class NodeUnits
         Type=oneshot
         RemainAfterExit=yes
         ExecStart=/usr/sbin/iptables --wait --table mangle --insert FORWARD --destination 169.254.169.254 --jump DROP
+
+        [Install]
+        WantedBy=multi-user.target
+
+        """;
+
+    // An instance cannot reach a managed elastic IP that it holds, so its own haproxy answers. The label also finds an earlier address.
+    private static string IngressAddressUnit(string address) =>
+        $"""
+        [Unit]
+        Description=Answer pods at the elastic IP of ingress
+
+        [Service]
+        Type=oneshot
+        RemainAfterExit=yes
+        ExecStart=/usr/bin/ip address replace {UnitText.Argument($"{address}/32")} dev lo scope host label lo:ingress
+        ExecStop=/usr/bin/ip address flush dev lo label lo:ingress
 
         [Install]
         WantedBy=multi-user.target

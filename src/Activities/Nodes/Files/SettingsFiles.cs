@@ -7,7 +7,6 @@ namespace Masterplan.Activities.Nodes.Files;
 internal static class SettingsFiles
 {
     public const string Unit = "masterplan-settings.service";
-    public const string UnitPath = $"{NodePaths.Units}/{Unit}";
     public const string Sysctls = "/etc/sysctl.d/95-masterplan.conf";
 
     /// <summary>Every node gets this file at its first boot.</summary>
@@ -43,7 +42,7 @@ internal static class SettingsFiles
             commands.Add($"ExecStart=/usr/sbin/sysctl -q -p {Sysctls}");
         if (commands.Count == 0)
             yield break;
-        yield return new(Unit, TextFile.Readable(UnitPath,
+        yield return new(Unit, TextFile.Readable($"{NodePaths.Units}/{Unit}",
             $"""
             # inputs {InputsHash.Of(files, Sysctls)}
             [Unit]

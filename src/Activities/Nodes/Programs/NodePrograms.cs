@@ -209,7 +209,7 @@ internal static class NodePrograms
             .TriedBy("ping -n -q -c 1 -W 2 -s 1400 127.0.0.1", " 1 received"),
         Vital("dig", Bind, "`+tries`, `+time`", "DNS cannot be tested")
             .TriedBy("dig +tries=1 +time=2 -p 9 @127.0.0.1 localhost", "refused|no servers"),
-        Vital("ip", Iproute, "`-o`, `address show to`, `link`, `route`, `rule`, `neighbour`", NoPodTraffic)
+        Vital("ip", Iproute, "`-o`, `address`, `link`, `route`, `rule`, `neighbour`", NoPodTraffic)
             .TriedBy("ip -4 -o address show to 127.0.0.1", " lo +inet "),
         Vital("ss", Iproute, "`-Hltnp`", "busy ports cannot be found, so no master is configured")
             .TriedBy("ss -Hltnp >/dev/null && ss -V", "iproute2"),

@@ -167,12 +167,17 @@ internal sealed class SecurityPolicy(CloudState state, IEnumerable<IFirewall> fi
 {
     internal void Apply()
     {
-        Dictionary<Guid, IReadOnlyList<AllowedTraffic>> machines;
+        Dictionary<Guid, MachineTraffic> machines;
         lock (state.Gate)
-            machines = state.Instances.All.ToDictionary(instance => instance.Id,
-                instance => (IReadOnlyList<AllowedTraffic>)[.. Allowed(instance)]);
+            machines = state.Instances.All.ToDictionary(instance => instance.Id, TrafficOf);
         foreach (var firewall in firewalls)
             firewall.Apply(machines);
+    }
+
+    private MachineTraffic TrafficOf(InstanceRecord instance)
+    {
+        var held = state.ElasticIps.All.Where(ip => ip.HealthCheck is not null && instance.ElasticIps.Contains(ip.Id));
+        return new([.. Allowed(instance)], [.. held.Select(ip => ip.Address)]);
     }
 
     internal IReadOnlyList<string> SshNetworksOf(Guid instance)

@@ -135,7 +135,7 @@ public sealed class CommandTable
         if (_machine.Programs.Run(argv) is { } ofPrograms)
             return ofPrograms;
         if (argv is ["curl", .., "--header", ['H', 'o', 's', 't', ':', .. var host], "--url", var url])
-            return new IngressRequest(_machine.World, host.Trim()).Send(new(url));
+            return new IngressRequest(_machine, host.Trim()).Send(new(url));
         if (new VolumeFiles(_machine.World).Run(_machine, argv, input) is { } ofVolume)
             return ofVolume;
         if (_machine.Network.Run(argv) is { } ofNetwork)

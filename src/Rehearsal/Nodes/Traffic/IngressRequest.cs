@@ -12,11 +12,11 @@ namespace Masterplan.Rehearsal.Nodes.Traffic;
 /// Answers a node's curl for a host name, through an elastic IP, a worker, an Ingress and a Service.
 /// No container runs, so a pod's page is the string that its command gives to haproxy.
 /// </summary>
-internal sealed partial class IngressRequest(World world, string host)
+internal sealed partial class IngressRequest(SimulatedMachine sender, string host)
 {
     public CommandResult Send(Uri url)
     {
-        var entry = MachinesAt(world, url).FirstOrDefault(Listens);
+        var entry = MachinesAt(sender, url).FirstOrDefault(Listens);
         if (entry?.Network.Cluster?.Objects is not { } objects)
             return Fail(7, $"curl: (7) Failed to connect to {url.Host} port {url.Port}");
 
@@ -35,7 +35,7 @@ internal sealed partial class IngressRequest(World world, string host)
         if (pods.FirstOrDefault(pod => Serves(pod, service)) is not { } backend)
             return Refused(503);
 
-        var node = world.Network.At(backend.Text("status", "hostIP") ?? "");
+        var node = sender.World.Network.At(backend.Text("status", "hostIP") ?? "");
         if (!entry.Network.CarriesPods || node is not { Network.CarriesPods: true } || !entry.Network.AgreesWith(node))
             return Refused(502);
 
@@ -43,12 +43,19 @@ internal sealed partial class IngressRequest(World world, string host)
         return Ok(Page().Match(string.Join(' ', command)).Groups[1].Value);
     }
 
-    public static IEnumerable<SimulatedMachine> MachinesAt(World world, Uri url) =>
-        world.Network.Forwards($"{url.Host}:{url.Port}")
-            .Select(target => target.Split(':')[0])
-            .Append(url.Host)
-            .Select(world.Network.At)
-            .OfType<SimulatedMachine>();
+    /// <summary>An instance does not reach an elastic IP that it holds.</summary>
+    public static IEnumerable<SimulatedMachine> MachinesAt(SimulatedMachine sender, Uri url)
+    {
+        if (sender.Network.LoopbackAddress == url.Host)
+            return [sender];
+
+        var network = sender.World.Network;
+        var holders = network.Forwards($"{url.Host}:{url.Port}").Select(target => target.Split(':')[0]).ToList();
+        if (holders.Intersect(sender.Addresses, StringComparer.Ordinal).Any())
+            return [];
+
+        return holders.Append(url.Host).Select(network.At).OfType<SimulatedMachine>();
+    }
 
     /// <summary>A real controller keeps its old routes without its role, until it restarts.</summary>
     private static bool IsServed(JsonObject ingress, ApiCluster cluster)

@@ -43,6 +43,8 @@ public sealed class NetworkStack(SimulatedMachine machine)
 
     private const string BlackholeFile = "/run/network-faults/blackhole";
 
+    private const string LoopbackFile = "/run/loopback-address";
+
     private static readonly string[] Links = ["all", "eth0", "flannel.1", "cni0"];
 
     public WireGuard WireGuard { get; } = new(machine);
@@ -65,6 +67,13 @@ public sealed class NetworkStack(SimulatedMachine machine)
     {
         get => machine.Disk.ReadText(BlackholeFile) is { Length: > 0 } range ? range : null;
         set => machine.Disk.WriteText(BlackholeFile, value ?? "");
+    }
+
+    /// <summary>The address with the label lo:ingress. Empty if there is none.</summary>
+    public string LoopbackAddress
+    {
+        get => machine.Disk.ReadText(LoopbackFile) ?? "";
+        private set => machine.Disk.WriteText(LoopbackFile, value);
     }
 
     internal bool LacksSourcePorts => new KernelCommands(machine).ValueOf("net.ipv4.ip_local_reserved_ports") == "32768-60999";
@@ -140,11 +149,17 @@ public sealed class NetworkStack(SimulatedMachine machine)
         Set(NetworkFault.LostServiceRules, isOn: false);
     }
 
-    /// <summary>The commands that cause or clear a fault. Null for all others.</summary>
+    /// <summary>The commands that change the network. Null for all others.</summary>
     internal CommandResult? Run(string[] argv)
     {
         switch (argv)
         {
+            case ["/usr/bin/ip", "address", "replace", var range, "dev", "lo", "scope", "host", "label", "lo:ingress"]:
+                LoopbackAddress = $"{IPNetwork.Parse(range).BaseAddress}";
+                return Ok();
+            case ["/usr/bin/ip", "address", "flush", "dev", "lo", "label", "lo:ingress"]:
+                LoopbackAddress = "";
+                return Ok();
             case ["ip", "link", "del" or "delete", "flannel.1"]:
                 Set(NetworkFault.LostRoutes);
                 return Ok();

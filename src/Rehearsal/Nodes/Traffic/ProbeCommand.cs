@@ -52,7 +52,7 @@ internal sealed class ProbeCommand(SimulatedMachine machine, string podUid, stri
         if (Stack.GivesAwayPort(80))
             return "1 status 404";
 
-        var request = new IngressRequest(machine.World, "probe.masterplan.invalid");
+        var request = new IngressRequest(machine, "probe.masterplan.invalid");
         var answer = request.Send(new($"http://{worker}/health"));
         return answer.ExitCode switch
         {
@@ -126,7 +126,7 @@ internal sealed class ProbeCommand(SimulatedMachine machine, string podUid, stri
 
     private static bool HaveFullMtu(params SimulatedMachine[] ends) => !ends.Any(end => end.Network.Has(NetworkFault.SmallMtu));
 
-    private IEnumerable<SimulatedMachine> Behind(Uri url) => IngressRequest.MachinesAt(machine.World, url);
+    private IEnumerable<SimulatedMachine> Behind(Uri url) => IngressRequest.MachinesAt(machine, url);
 
     private bool ReachesPod(string? node, string? address) =>
         ReachesPodsOn(node) && !Stack.Discards(address) && (node == machine.Name || !MachineOf(node)!.Network.Discards(address));

@@ -40,6 +40,9 @@ public sealed class Unit(SimulatedMachine machine, string name)
     /// <summary><paramref name="isRestarting"/> records that a start follows, in case the rehearsal is killed in between.</summary>
     public async Task Stop(bool isRestarting = false)
     {
+        if (ActiveState == "active" && !machine.Power.IsCancellationRequested)
+            await RunStopCommands();
+
         Task ending;
         lock (_gate)
         {
@@ -60,6 +63,16 @@ public sealed class Unit(SimulatedMachine machine, string name)
             if (ActiveState != "failed" || _stopping is { IsCancellationRequested: true })
                 Set("inactive");
         }
+    }
+
+    private async Task RunStopCommands()
+    {
+        if (!machine.Disk.IsFile($"/etc/systemd/system/{name}"))
+            return;
+
+        var file = UnitFile.Load(machine.Disk, name);
+        foreach (var line in file.All("ExecStop"))
+            await machine.Commands.RunAsync(file.Words(line), null, machine.Power);
     }
 
     private async Task Loop(Task before, bool isRestored, TaskCompletionSource<string?> started, CancellationToken stop)
