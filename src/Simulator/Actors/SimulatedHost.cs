@@ -1,4 +1,5 @@
 using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.KeyRings;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
@@ -45,11 +46,13 @@ internal sealed class SimulatedHost(Scene scene, string name = "host")
             .Where(name => SettingPrefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal)))
             .ToDictionary(name => name, string? (_) => null, StringComparer.Ordinal);
         variables["MASTERPLAN_DATA"] = Data;
-        variables["MASTERPLAN_KEYS"] = Path.Combine(scene.Folder, "keys");
+        variables["MASTERPLAN_KEYS"] = Keys;
         variables["MASTERPLAN_ALLOW_PRIVATE_ADDRESSES"] = "true";
         variables[BucketKey.IdSetting] = variables[BucketKey.SecretSetting] = "simulated";
         return variables;
     }
+
+    private string Keys => Path.Combine(scene.Folder, "keys");
 
     private string Data => Path.Combine(scene.Folder, $"{name}-{_machine}");
 
@@ -60,7 +63,6 @@ internal sealed class SimulatedHost(Scene scene, string name = "host")
         _host = await VirtualProgram.RunAsync(_process, silent, ServeAsync);
     }
 
-    /// <summary>For a host whose data is older than the user's workflows.</summary>
     /// <summary>Starts runs as an admin would, at any step and with any input.</summary>
     public async Task<IReadOnlyList<string>> StartRunsAsync(StartRequest start, int count = 1)
     {
@@ -121,6 +123,19 @@ internal sealed class SimulatedHost(Scene scene, string name = "host")
         }
 
         await StartAsync();
+    }
+
+    /// <summary>Continues on a new machine, whose owner has kept only the recovery code.</summary>
+    public async Task MoveWithRecoveryCodeAsync()
+    {
+        if (IsRunning)
+            await KillAsync();
+
+        var ring = new KeyRingFolder(new(Keys));
+        var code = RecoveryCode.Of(ring.ReadFiles());
+        Array.ForEach(Directory.GetFiles(Keys), File.Delete);
+        RecoveryCode.Read(code, ring.ReadFiles()).ForEach(ring.Add);
+        await MoveAsync();
     }
 
     /// <summary>As `.backup` of sqlite3 does it, while the host works.</summary>

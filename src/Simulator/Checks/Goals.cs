@@ -24,6 +24,7 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
     private readonly Guid? _savedVolume = scene.Database.IsCovered ? scene.Database.Volume : null;
     private readonly List<string> _snapshots = scene.Database.Snapshots;
     private readonly bool _wasDnsSpread = IsDnsSpread(scene);
+    private readonly bool _isNewCluster = scene.World.Nodes().Count == 0;
     private bool _wasDnsGathered;
 
     /// <summary>A run may skip nodes, with a warning, beside failures and other runs.</summary>
@@ -125,13 +126,27 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
         return lacking.FirstOrDefault();
     }
 
+    private string? CutOffFromOwnSite(IEnumerable<NodeState> nodes, ClusterSpec spec)
+    {
+        var wrong =
+            from node in nodes
+            where WasCalm && !scene.IsMaster(node) && node.IsReady
+            where node.Machine.Network.LoopbackAddress.Length > 0 != spec.AnswersAtIngressAddress()
+            select $"'{node.Name}' does not answer at exactly the address of ingress";
+        return wrong.FirstOrDefault();
+    }
+
+    private string? NoFirstBackup(ClusterSpec spec) =>
+        _isNewCluster && spec.Backup.EveryHours > 0 && scene.World.World.Etcds.LastSnapshot is null ? "it has taken no backup" : null;
+
     private string? Missed(IReadOnlyList<NodeState> nodes) => typed.Arguments switch
     {
         ["upgrade", .., "--rehearse"] or ["backup", .., "--verify"] => null,
         ["upgrade" or "patch", ..] => OtherVersion(nodes, typed.ValueOf("--to")),
         ["rollback", ..] => OtherVersion(nodes, typed.NamedVersion ?? _version),
         ["bootstrap", .., "--spec", _] when typed.Spec is { } spec =>
-            Unbuilt(nodes, new ClusterPlan(spec).AllNodes) ?? Unpinned(nodes, spec) ?? Unpublished(nodes, spec),
+            Unbuilt(nodes, new ClusterPlan(spec).AllNodes) ?? Unpinned(nodes, spec) ?? Unpublished(nodes, spec)
+            ?? CutOffFromOwnSite(nodes, spec) ?? NoFirstBackup(spec),
         ["apply", ..] when typed.Spec is { } spec && WasCalm && nodes.Count != new ClusterPlan(spec).AllNodes.Count() =>
             $"the cluster has {nodes.Count} machines",
         ["apply", ..] when typed.Spec is { } spec && spec.Kubernetes.Version != _version =>

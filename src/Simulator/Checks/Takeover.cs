@@ -6,7 +6,7 @@ namespace Masterplan.Simulator.Checks;
 
 /// <summary>
 /// The host's machine is lost.
-/// A new one, with only the key ring and the bucket, must manage the cluster as it is.
+/// A new one, with only the recovery code and the bucket, must manage the cluster as it is.
 /// </summary>
 internal static class Takeover
 {
@@ -24,8 +24,8 @@ internal static class Takeover
             await WayOut.ForgetAsync(scene);
 
         var machines = scene.World.Nodes().Select(node => node.Id).ToList();
-        await scene.Host.MoveAsync();
-        scene.Story.Add("takeover", "The host's machine is lost. A new one has only the key ring.");
+        await scene.Host.MoveWithRecoveryCodeAsync();
+        scene.Story.Add("takeover", "The host's machine is lost. A new one has only the recovery code.");
         if (!await SucceedsAsync(scene, pacer, $"backup {scene.Name} --fetch {bucket}")
             || !await SucceedsAsync(scene, pacer, $"bootstrap {scene.Name}"))
             return;
