@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Routing.Template;
 
 namespace Masterplan.Runtime.Activities.Http;
 
-/// <summary>The requests that an endpoint accepts. Constraints such as <c>{id:int}</c> are not checked.</summary>
+/// <summary>The requests that an endpoint accepts. Only their shape decides which of two paths is narrower.</summary>
 public sealed class HttpPath(HttpEndpointStimulus endpoint)
 {
     /// <summary>A value for a parameter that no path has as its literal text.</summary>
@@ -17,16 +17,15 @@ public sealed class HttpPath(HttpEndpointStimulus endpoint)
 
     public int Parameters => _matcher.Template.Parameters.Count;
 
+    internal RouteConstraints Constraints => field ??= new(_matcher.Template);
+
     private string Method => endpoint.Method;
 
     /// <summary>One request for each shape of the path, with and without its optional parts.</summary>
-    private List<PathString> Examples => field ??= [.. Candidates().Distinct().Where(path => Match(path, Method) is not null)];
+    private List<PathString> Examples => field ??= [.. Candidates().Distinct().Where(path => MatchShape(path, Method) is not null)];
 
-    public RouteValueDictionary? Match(PathString path, string method)
-    {
-        var values = new RouteValueDictionary();
-        return Method.Equals(method, StringComparison.OrdinalIgnoreCase) && _matcher.TryMatch(path, values) ? values : null;
-    }
+    public RouteValueDictionary? Match(PathString path, string method) =>
+        MatchShape(path, method) is { } values && Constraints.Admit(values) ? values : null;
 
     /// <summary>Of two endpoints that accept a request, the narrower one gets it.</summary>
     public bool IsNarrowerThan(HttpPath other) => other.Includes(this) && !Includes(other);
@@ -35,13 +34,19 @@ public sealed class HttpPath(HttpEndpointStimulus endpoint)
     internal List<HttpPath> HiddenBy(IEnumerable<HttpPath> others)
     {
         var rivals = others.Where(Includes).ToList();
-        var isHidden = Examples.TrueForAll(path => rivals.Exists(rival => rival.Match(path, Method) is not null));
+        var isHidden = Examples.TrueForAll(path => rivals.Exists(rival => rival.MatchShape(path, Method) is not null));
         return isHidden ? rivals : [];
     }
 
     private static string Fill(IEnumerable<TemplatePart> parts) => string.Concat(parts.Select(part => part.Text ?? AnyValue));
 
-    private bool Includes(HttpPath other) => other.Examples.TrueForAll(path => Match(path, other.Method) is not null);
+    private bool Includes(HttpPath other) => other.Examples.TrueForAll(path => MatchShape(path, other.Method) is not null);
+
+    private RouteValueDictionary? MatchShape(PathString path, string method)
+    {
+        var values = new RouteValueDictionary();
+        return Method.Equals(method, StringComparison.OrdinalIgnoreCase) && _matcher.TryMatch(path, values) ? values : null;
+    }
 
     private IEnumerable<PathString> Candidates()
     {

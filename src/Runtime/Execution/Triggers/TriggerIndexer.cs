@@ -137,6 +137,8 @@ internal sealed class HttpPaths
 
     private string? ObstacleOf(TriggerRow trigger, HttpEndpointStimulus endpoint, HttpPath path)
     {
+        if (path.Constraints.Invalid is { } constraint)
+            return $"'{constraint}' is no valid constraint. Use one of ASP.NET Core's, such as int, range(1,5) or regex(^v[0-9]+$).";
         if (endpoint.Path.Split('/').Any(part => part is "." or ".."))
             return $"No request has the path '{endpoint.Path}', because clients and servers resolve '.' and '..'. Remove that part.";
         if (path.HiddenBy(_owners.Keys) is not [var rival, ..])

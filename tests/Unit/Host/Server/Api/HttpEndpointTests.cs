@@ -21,6 +21,32 @@ public sealed class HttpEndpointTests
         (await answer.Content.ReadAsStringAsync(Token)).ShouldBe("Good day Countess ada");
     }
 
+    [Theory]
+    [InlineData("{name:range(1,5)}", "3", "500")]
+    [InlineData("{name:int:min(2)}", "2", "two")]
+    [InlineData("{name:alpha?}", "", "7")]
+    [InlineData("{*name:maxlength(3)}", "a/b", "a/b/c")]
+    [InlineData("{name:regex(^(a+)+$)}", "aa", "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaab")]
+    public async Task A_constraint_in_the_path_keeps_other_values_out(string parameter, string good, string bad)
+    {
+        await using var server = await ServerAsync($"hello/{parameter}");
+
+        (await server.SendAsync(HttpMethod.Post, $"/workflows/hello/{good}", "{}")).StatusCode.ShouldBe(HttpStatusCode.Created);
+        (await server.SendAsync(HttpMethod.Post, $"/workflows/hello/{bad}", "{}")).StatusCode.ShouldBe(HttpStatusCode.NotFound);
+    }
+
+    [Theory]
+    [InlineData("number")]
+    [InlineData("range(5)")]
+    [InlineData("range(one,five)")]
+    [InlineData("regex(a**)")]
+    public async Task A_wrong_constraint_is_not_published(string constraint)
+    {
+        await using var server = await TestServer.StartAsync();
+
+        (await PublishAsync(server, $"hello/{{name:{constraint}}}")).ShouldContain("is no valid constraint");
+    }
+
     [Fact]
     public async Task An_answer_names_its_run_whose_result_has_that_answer()
     {
@@ -134,6 +160,12 @@ public sealed class HttpEndpointTests
     private static async Task<TestServer> ServerAsync(string path, string more = "", bool authorize = false)
     {
         var server = await TestServer.StartAsync();
+        (await PublishAsync(server, path, more, authorize)).ShouldContain("\"isPublished\":true");
+        return server;
+    }
+
+    private static async Task<string> PublishAsync(TestServer server, string path, string more = "", bool authorize = false)
+    {
         var model = $$$"""
             {"model":{"definitionId":"hello","name":"Hello","root":{"id":"flow","type":"Elsa.Flowchart","version":1,"activities":[
               {"id":"in","type":"Elsa.HttpEndpoint","version":1,{{{more}}}
@@ -148,7 +180,6 @@ public sealed class HttpEndpointTests
               "connections":[{"source":{"activity":"in","port":"Done"},"target":{"activity":"out","port":"In"}}]}},"publish":true}
             """;
         using var saved = await server.SendAsync(HttpMethod.Post, "/elsa/api/workflow-definitions", model, await server.TokenAsync(AccessRole.Admin));
-        (await saved.Content.ReadAsStringAsync(Token)).ShouldContain("\"isPublished\":true");
-        return server;
+        return await saved.Content.ReadAsStringAsync(Token);
     }
 }
