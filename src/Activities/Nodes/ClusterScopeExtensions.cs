@@ -1,4 +1,3 @@
-using Masterplan.Activities.Ingress;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Pki;
 using Masterplan.Activities.Records;
@@ -24,7 +23,9 @@ public static class ClusterScopeExtensions
         var memory = await scope.NodeAsync(name);
         var address = await scope.AddressAsync(name);
         var instanceId = (await scope.FindInstanceAsync(name))!.ResourceId!;
-        var ingressIp = !isMaster && scope.Plan.Spec.AnswersAtIngressAddress() ? await IngressAddress.EntryAsync(scope) : null;
+        var ingressIp = !isMaster && scope.Plan.Spec.AnswersAtIngressAddress()
+            ? await scope.FindAsync(ResourceKinds.ElasticIp, scope.Plan.IngressIpDescription)
+            : null;
         return NodeConfigurationRenderer.Render(new(
             scope.Plan,
             node,
