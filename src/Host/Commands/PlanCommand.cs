@@ -46,30 +46,15 @@ internal static class PlanCommand
         return parsed.GetValue(ExitCode) ? ExitCodeOf(plan.Plan) : ExitCodes.Success;
     }
 
-    /// <summary>A bootstrap plans some files that an apply refuses, such as those with fields for admins.</summary>
+    /// <summary>An apply needs a file, and lacks the options of a bootstrap.</summary>
     private static async Task<ApplyPlan> PlanAsync(
         HostClient host, ParseResult parsed, PlanRequest request, CancellationToken token)
     {
         host.Patience = Operation.Of<ApplyOperation>().LongestCheck!.Value;
-        CommandException? ofApply = null;
-        try
-        {
-            if (request is { AdoptDefaults: false, StartEmpty: false } && !SpecText.IsBlank(request.ToYaml()))
-                return await host.PostAsync<ApplyPlan>(parsed.ClusterPath("/apply-plan"), request, token);
-        }
-        catch (CommandException refusal) when (refusal.ExitCode == ExitCodes.BadInput)
-        {
-            ofApply = refusal;
-        }
+        if (request is { AdoptDefaults: false, StartEmpty: false } && !SpecText.IsBlank(request.ToYaml()))
+            return await host.PostAsync<ApplyPlan>(parsed.ClusterPath("/apply-plan"), request, token);
 
-        try
-        {
-            return new([], await host.PostAsync<BootstrapPreview>(parsed.ClusterPath("/plan"), request, token));
-        }
-        catch (CommandException) when (ofApply is { IsUnknownRoute: false })
-        {
-            throw ofApply;
-        }
+        return new([], await host.PostAsync<BootstrapPreview>(parsed.ClusterPath("/plan"), request, token));
     }
 
     private static int ExitCodeOf(BootstrapPreview preview)
@@ -85,7 +70,7 @@ internal static class PlanCommand
             + $"{Plural.Of(preview.Masters, "master")}, {Plural.Of(preview.Workers, "worker")}, Kubernetes {preview.Version}");
         if (preview.CostPerMonth is { } cost)
             Console.WriteLine($"On Exoscale it costs about "
-                + $"CHF {cost} a month (list prices of {ClusterCost.PricesOf}, without VAT, traffic and templates).");
+                + $"CHF {cost} a month (list prices of {ClusterCost.PricesOf}, without {ClusterCost.LeftOut}).");
         if (preview.Chain.Count > 0)
             Console.WriteLine($"The new machines take about {Math.Ceiling(preview.WaitChainSeconds / 60)} min.");
         DryRun.WriteSections(parsed, preview);

@@ -56,7 +56,7 @@ internal sealed partial class RunbookChecks(JsonObject document, JsonObject step
             nameof(SetPoolSize) when WrittenText(step["workers"]) is ['-', ..] => ["'Workers' must be 0 or more."],
             nameof(Activities.Runbooks.RunCommand) => OfCommand(),
             nameof(ApplyObjects) when WrittenText(step["manifest"]) is { } text =>
-                ManifestText.ReadContent(text).Faults,
+                ManifestText.ReadContent(text, AliasBudget.OfNewText()).Faults,
             _ => [],
         };
         var ofInputs = step.SelectMany(member => OfInput(member.Key, member.Value));

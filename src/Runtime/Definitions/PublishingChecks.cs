@@ -9,6 +9,10 @@ internal static class PublishingChecks
 {
     public static List<DefinitionFault> Faults(JsonObject document, WorkflowGraph graph, DefinitionReader reader)
     {
+        List<DefinitionFault> oversized = [.. DefinitionSizes.OfTexts(document), .. DefinitionSizes.OfSteps(graph)];
+        if (oversized.Count > 0)
+            return oversized;
+
         var options = reader.Options;
         var drawing = new WorkflowDrawing(document);
         var faults = AmbiguousDurations.In(drawing).ToList();

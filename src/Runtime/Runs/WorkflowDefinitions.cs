@@ -41,6 +41,9 @@ internal sealed partial class WorkflowDefinitions(
 
     public Task<WorkflowDefinition> SaveAsync(JsonObject document, CancellationToken cancellationToken = default) => ChangeAsync(async () =>
     {
+        if (DefinitionSizes.OfTexts(document) is { Count: > 0 } faults)
+            throw new DefinitionException("?", faults);
+
         var versions = await RowsAsync(IdOf(document), cancellationToken);
         return await PutAsync(versions, await DraftAsync(versions, document));
     });

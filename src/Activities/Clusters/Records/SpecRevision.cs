@@ -39,7 +39,8 @@ public static class SpecRevision
             Compare(current, name, next.Spec, request.FollowsOtherRuns);
         return next;
 
-        ResolvedSpec Resolve(string text) => stored?.Revise(text, request.AdoptsDefaults) ?? ResolvedSpec.OfNewCluster(text, name);
+        ResolvedSpec Resolve(string text) =>
+            stored?.Revise(text, request.AdoptsDefaults, citesLines: isNewText) ?? ResolvedSpec.OfNewCluster(text, name);
     }
 
     private static void CheckAddOns(ClusterSpec? current, ClusterSpec wanted)

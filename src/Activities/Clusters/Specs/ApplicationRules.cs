@@ -31,6 +31,7 @@ internal static partial class ApplicationRules
             yield return new("helmVersion", $"'{spec.HelmVersion}' is not a version of Helm 4; one is {Pins.Helm}.");
         var (entries, ordered) = (Entries(spec), InOrder(spec));
         var (names, owners) = (new HashSet<string>(StringComparer.Ordinal), new Dictionary<string, string>(StringComparer.Ordinal));
+        var aliases = AliasBudget.OfNewText();
         foreach (var (path, entry) in entries)
         {
             if (!names.Add(entry.Name))
@@ -39,7 +40,7 @@ internal static partial class ApplicationRules
                 yield return new($"{path}.after", $"No manifest or chart is called '{unknown}'.");
             if (!ordered.Contains(entry))
                 yield return new($"{path}.after", $"'{entry.Name}' can never be installed, because the names in 'after' form a cycle.");
-            var own = entry is ChartSpec chart ? OfChart(chart) : OfManifest((ManifestSpec)entry, owners);
+            var own = entry is ChartSpec chart ? OfChart(chart) : OfManifest((ManifestSpec)entry, owners, aliases);
             foreach (var fault in OfBoth(entry).Concat(own))
                 yield return fault with { Path = $"{path}.{fault.Path}" };
         }
@@ -62,13 +63,13 @@ internal static partial class ApplicationRules
             yield return new("sha256", "It belongs to url, which is empty. Leave it out.");
     }
 
-    private static IEnumerable<ConfigurationFault> OfManifest(ManifestSpec manifest, Dictionary<string, string> owners)
+    private static IEnumerable<ConfigurationFault> OfManifest(ManifestSpec manifest, Dictionary<string, string> owners, AliasBudget aliases)
     {
         if (manifest.Url.Length > 0 == manifest.Content.Length > 0)
             return [new("content", "Write either content or url.")];
         if (manifest.Url.Length > 0)
             return [];
-        var (objects, faults) = ManifestText.ReadContent(manifest.Content);
+        var (objects, faults) = ManifestText.ReadContent(manifest.Content, aliases);
         foreach (var item in objects)
         {
             var space = item["metadata"]!["namespace"]?.ToString() ?? manifest.Namespace;

@@ -5,6 +5,8 @@ public static class ClusterCost
     /// <summary>Prices are in CHF, without VAT.</summary>
     public const string PricesOf = "August 2026";
 
+    internal const string LeftOut = "VAT, traffic, templates, volumes and load balancers";
+
     private const decimal HoursPerMonth = 730;
     private const decimal DiskGib = 0.00014m;
     private const decimal ElasticIp = 0.01389m;
@@ -22,7 +24,7 @@ public static class ClusterCost
     /// <summary>For a month, estimated at the price of an instance's disk.</summary>
     internal static decimal OfVolume(long gib) => Math.Round(gib * DiskGib * HoursPerMonth, 2);
 
-    /// <summary>Without traffic and private templates. Null if the price of an instance type is unknown.</summary>
+    /// <summary>Null if the price of an instance type is unknown.</summary>
     public static decimal? PerMonth(ClusterPlan plan)
     {
         var perHour = ElasticIp * plan.ElasticIps.Count;

@@ -5,15 +5,14 @@ using YamlDotNet.Core.Events;
 namespace Masterplan.Activities.Specs;
 
 /// <summary>Reads YAML 1.1 as kubectl and Helm do: 0644 is octal, yes is a Boolean, and keys can be merged.</summary>
-internal sealed partial class KubernetesYaml(string text, bool allowsDuplicateKeys)
+internal sealed partial class KubernetesYaml(string text, bool allowsDuplicateKeys, AliasBudget aliases)
 {
     private const int MostLevels = 60;
-    private const int MostRepeated = 4_000_000;
 
     private readonly Parser _parser = new(new StringReader(text));
-    private readonly Dictionary<AnchorName, (JsonNode? Node, long Size, int Levels)> _anchors = [];
-    private long _size;
-    private long _repeated;
+    private readonly Dictionary<AnchorName, (JsonNode? Node, long Values, long Characters, int Levels)> _anchors = [];
+    private long _values;
+    private long _characters;
     private int _deepest;
 
     /// <summary>Those with content, each with its first line. Throws <see cref="YamlException"/>.</summary>
@@ -59,10 +58,12 @@ internal sealed partial class KubernetesYaml(string text, bool allowsDuplicateKe
     {
         if (_parser.TryConsume<AnchorAlias>(out var alias))
             return Repeat(alias, level);
-        var (first, size, deepest) = (_parser.Consume<NodeEvent>(), _size, _deepest);
+        var (first, values, characters, deepest) = (_parser.Consume<NodeEvent>(), _values, _characters, _deepest);
         if (level > MostLevels)
             throw Refusal(first, $"It is nested deeper than {MostLevels} levels.");
-        (_size, _deepest) = (_size + 1 + ((first as Scalar)?.Value.Length ?? 0), level);
+        _values++;
+        _characters += (first as Scalar)?.Value.Length ?? 0;
+        _deepest = level;
         var node = first switch
         {
             Scalar scalar => ValueOf(scalar),
@@ -70,7 +71,7 @@ internal sealed partial class KubernetesYaml(string text, bool allowsDuplicateKe
             _ => ReadMapping(level),
         };
         if (!first.Anchor.IsEmpty)
-            _anchors[first.Anchor] = (node, _size - size, _deepest - level);
+            _anchors[first.Anchor] = (node, _values - values, _characters - characters, _deepest - level);
         _deepest = Math.Max(deepest, _deepest);
         return node;
     }
@@ -79,9 +80,14 @@ internal sealed partial class KubernetesYaml(string text, bool allowsDuplicateKe
     {
         if (!_anchors.TryGetValue(alias.Value, out var anchor))
             throw Refusal(alias, "An alias must come after its anchor. Put a string that begins with * in quotes.");
-        (_size, _repeated, _deepest) = (_size + anchor.Size, _repeated + anchor.Size, Math.Max(_deepest, level + anchor.Levels));
-        if (_repeated > MostRepeated || _deepest > MostLevels)
-            throw Refusal(alias, "Its aliases make it too large.");
+        if (!aliases.TrySpend(anchor.Values, anchor.Characters))
+            throw Refusal(alias, aliases.Refusal);
+
+        _values += anchor.Values;
+        _characters += anchor.Characters;
+        _deepest = Math.Max(_deepest, level + anchor.Levels);
+        if (_deepest > MostLevels)
+            throw Refusal(alias, $"Its aliases nest it deeper than {MostLevels} levels.");
         return anchor.Node?.DeepClone();
     }
 
@@ -100,7 +106,7 @@ internal sealed partial class KubernetesYaml(string text, bool allowsDuplicateKe
         {
             if (!_parser.TryConsume<Scalar>(out var key))
                 throw Refusal(_parser.Current!, "A key must be a string. Templates such as {{ name }} are not expanded.");
-            _size += key.Value.Length;
+            _characters += key.Value.Length;
             var value = Read(level + 1);
             if (key is { Value: "<<", Style: ScalarStyle.Plain })
                 merged.AddRange(value is JsonArray sources ? [.. sources] : [value]);

@@ -8,8 +8,8 @@ namespace Masterplan.Activities.Specs;
 internal static partial class ManifestText
 {
     /// <summary>The field content of a spec.</summary>
-    public static (List<JsonObject> Objects, List<string> Faults) ReadContent(string content) =>
-        Read(YamlPadding.Blank(content));
+    public static (List<JsonObject> Objects, List<string> Faults) ReadContent(string content, AliasBudget? aliases = null) =>
+        Read(YamlPadding.Blank(content), aliases: aliases);
 
     /// <summary>A file without objects is a fault, because it would delete all that its predecessor had.</summary>
     public static (List<JsonObject> Objects, List<string> Faults) ReadFile(byte[] file)
@@ -26,12 +26,14 @@ internal static partial class ManifestText
     }
 
     /// <summary>The objects that can be read, and the faults of the others. A List stands for its items.</summary>
-    public static (List<JsonObject> Objects, List<string> Faults) Read(string text, bool allowsDuplicateKeys = false)
+    public static (List<JsonObject> Objects, List<string> Faults) Read(
+        string text, bool allowsDuplicateKeys = false, AliasBudget? aliases = null)
     {
         var (objects, faults) = (new List<JsonObject>(), new List<string>());
         try
         {
-            var documents = JsonDocuments.Read(text) ?? new KubernetesYaml(text, allowsDuplicateKeys).Documents();
+            var documents = JsonDocuments.Read(text)
+                ?? new KubernetesYaml(text, allowsDuplicateKeys, aliases ?? AliasBudget.OfFile()).Documents();
             foreach (var (line, root) in documents)
             {
                 foreach (var item in Flattened(root))

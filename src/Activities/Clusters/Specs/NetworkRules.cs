@@ -66,9 +66,9 @@ internal static class NetworkRules
                 $"{services} overlaps the pods' network {pods} (network.podCidr); give them separate ranges.");
 
         var nodes = spec.Masters.Count + spec.PoolsOfWorkers().Sum(pool => pool.Pool.LargestSize());
-        if (1L << Math.Max(0, 24 - pods.PrefixLength) < nodes)
-            yield return new("network.podCidr",
-                $"{pods} has fewer /24 networks than the cluster has nodes; take a shorter prefix.");
+        var room = 1L << Math.Max(0, 24 - pods.PrefixLength);
+        if (room < nodes)
+            yield return new("network.podCidr", $"{pods} limits the nodes to {room}. Use no more, or give a new cluster a shorter prefix.");
         if (services.PrefixLength > 24)
             yield return new("kubernetes.serviceCidr",
                 $"{services} is too small; use a prefix of /24 or shorter.");

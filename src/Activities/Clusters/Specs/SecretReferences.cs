@@ -93,7 +93,7 @@ public static partial class SecretReferences
 
     /// <summary>`kubectl apply` and other tools keep the whole object in an annotation.</summary>
     private static bool HasLiteralValues(string annotation) =>
-        ManifestText.Read(annotation, allowsDuplicateKeys: true).Objects.SelectMany(LiteralKeys).Any();
+        ManifestText.Read(annotation, allowsDuplicateKeys: true, AliasBudget.OfNewText()).Objects.SelectMany(LiteralKeys).Any();
 
     private static IEnumerable<string> Strings(JsonNode? node) => node switch
     {

@@ -101,10 +101,13 @@ public sealed class StoredSpec
         Resolve(yaml, ClusterSpecReader.Bind(yaml, _cluster, isStored: true), adoptsDefaults: false);
 
     /// <summary>Like <see cref="Replace"/>, but refuses every fault that the stored spec does not have already.</summary>
-    public ResolvedSpec Revise(string yaml, bool adoptsDefaults)
+    public ResolvedSpec Revise(string yaml, bool adoptsDefaults, bool citesLines = true)
     {
         yaml = Translated(yaml);
         var draft = ClusterSpecReader.Bind(yaml, _cluster, isStored: yaml == _yaml);
+        if (!citesLines)
+            draft = draft with { Lines = [] };
+
         var next = Resolve(yaml, draft, adoptsDefaults);
         var before = SpecField.AllOf(_spec).Select(field => (field.Key, field.Text)).ToHashSet();
         var changed = SpecField.AllOf(next.Spec).Where(field => !before.Contains((field.Key, field.Text))).ToList();

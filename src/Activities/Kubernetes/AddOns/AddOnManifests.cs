@@ -16,7 +16,7 @@ public static class AddOnManifests
 
     public const string ClusterAutoscaler = "cluster-autoscaler";
 
-    public const string VolumeDriver = "csi.exoscale.com";
+    public const string VolumeDriver = Workloads.ClaimLimits.Driver;
 
     public const string Certificate = "certificate";
     public const string Key = "key";

@@ -62,12 +62,17 @@ internal sealed class ClusterObjects(ClusterScope scope, KubernetesApi api)
     /// <summary>A run waits for the kind, because a controller may still create its CRD. A preview lists the change.</summary>
     public async Task ApplyUnservedAsync(JsonObject item, string space, string owner)
     {
+        var removed = RemovedApis.Explain(item);
         var unserved = $"The cluster does not serve the kind {item["kind"]} in {item["apiVersion"]}. Check its spelling. "
             + "If another manifest or chart brings its CRD, name that in 'after'";
         if (scope.Preview is null)
-            throw new NotYetException(unserved);
+            throw removed is null ? new NotYetException(unserved) : new ConfigurationException(ManifestText.Title(item), "", $"{removed}.");
 
-        await Checks.CheckUnservedAsync(item, space, owner, unserved);
+        if (removed is null)
+            await Checks.CheckUnservedAsync(item, space, owner, unserved);
+        else
+            new Hindrance($"In {owner}: {removed}").Report(scope);
+
         await scope.ChangeAsync(
             [ObjectKey.Of(item, "").ChangeBy(Verbs.Apply, owner)], () => Task.CompletedTask);
     }

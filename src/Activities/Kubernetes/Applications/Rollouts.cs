@@ -41,6 +41,9 @@ internal static class Rollouts
         if (StartObstacles.InStatusOf(live) is { } failure)
             return $" ({failure})";
 
+        if (await ClaimLimits.FindBrokenAsync(scope, api, live) is { } broken)
+            return $" ({broken})";
+
         var hasLabels = live["spec"]!["selector"]?["matchLabels"] is JsonObject;
         if (hasLabels && await WaitForAddOns.WhyAsync(scope, api, live) is { Length: > 0 } why)
             return why;

@@ -37,17 +37,19 @@ internal sealed class PodAttachments(PresentCluster present, ClusterMoment? mome
     private IEnumerable<Attachment> OfClaim(string space, string name, JsonNode? planned)
     {
         var volume = present.VolumesOf(space, name).FirstOrDefault();
-        var driver = volume is null ? ClassOf(planned).String("provisioner") : volume.String("spec.csi.driver");
+        var driver = volume is null ? DriverOf(planned, Classes) : volume.String("spec.csi.driver");
         return driver.Length == 0 ? [] : [new(driver, space, name)];
     }
 
-    private JsonObject? ClassOf(JsonNode? claim)
+    /// <summary>By its StorageClass. Empty if it has none.</summary>
+    public static string DriverOf(JsonNode? claim, IEnumerable<JsonObject> classes)
     {
         if (claim is null)
-            return null;
-        if (claim.Field("spec.storageClassName") is { } wanted)
-            return Classes.Find(one => Workload.NameOf(one) == $"{wanted}");
+            return "";
 
-        return Classes.Find(one => $"{one.Field("metadata.annotations")?[DefaultClass]}" == "true");
+        var chosen = claim.Field("spec.storageClassName") is { } wanted
+            ? classes.FirstOrDefault(one => Workload.NameOf(one) == $"{wanted}")
+            : classes.FirstOrDefault(one => $"{one.Field("metadata.annotations")?[DefaultClass]}" == "true");
+        return chosen.String("provisioner");
     }
 }

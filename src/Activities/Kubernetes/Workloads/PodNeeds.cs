@@ -77,7 +77,12 @@ internal sealed class PodNeeds(
 
     private bool IsOwn(JsonObject space) => Workload.NameOf(space) == _space;
 
-    private IEnumerable<string> Required(string kind) => _spec.Fields($"volumes.{kind}")
+    /// <summary>The kubelet skips a volume that no container mounts.</summary>
+    private IEnumerable<JsonNode> MountedVolumes() =>
+        _spec.Fields("volumes").IntersectBy(_spec.Strings($"{Containers}.volumeMounts.name"), volume => volume.String("name"));
+
+    private IEnumerable<string> Required(string kind) => MountedVolumes()
+        .SelectMany(volume => volume.Fields(kind).Concat(volume.Fields($"projected.sources.{kind}")))
         .Concat(_spec.Fields($"{Containers}.envFrom.{kind}Ref"))
         .Concat(_spec.Fields($"{Containers}.env.valueFrom.{kind}KeyRef"))
         .Where(reference => reference.String("optional") != "true")
@@ -97,13 +102,17 @@ internal sealed class PodNeeds(
             claims.Add(claim);
         }
 
+        var classes = _moment.Over("StorageClass", present.StorageClasses);
+        if (ClaimLimits.FindBroken(claims, classes) is { } broken)
+            return broken;
+
         claims.RemoveAll(claim => claim.String("status.phase") == "Bound");
         if (claims.Count == 0)
             return null;
 
         var offered = _moment.Over("PersistentVolume", present.Volumes)
             .Select(volume => volume.String("spec.storageClassName"))
-            .Concat(_moment.Over("StorageClass", present.StorageClasses).Select(Workload.NameOf))
+            .Concat(classes.Select(Workload.NameOf))
             .ToList();
         if (offered.Count == 0)
             return "no StorageClass or PersistentVolume serves its claim. Set addOns.volumes";

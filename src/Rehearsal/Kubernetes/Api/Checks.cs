@@ -23,7 +23,21 @@ public static partial class Checks
         if (type.GroupResource == "pods")
             PodAdmission.Check(cluster, value);
         if (type.GroupResource == "services")
+        {
+            ClusterAddress(cluster, value);
             NodePorts.Check(cluster, value);
+        }
+    }
+
+    private static void ClusterAddress(ApiCluster cluster, JsonObject service)
+    {
+        var address = service.Text("spec", "clusterIP");
+        var others = cluster.Objects.List("services").Where(other => other.Uid() != service.Uid());
+        if (address is not (null or "" or "None") && others.Any(other => other.Text("spec", "clusterIP") == address))
+        {
+            throw ApiException.Invalid("Service", service.Name(), "spec.clusterIPs",
+                $"Invalid value: [\"{address}\"]: failed to allocate IP {address}: provided IP is already allocated");
+        }
     }
 
     public static void Change(ApiCluster cluster, ResourceType type, JsonObject before, JsonObject after)

@@ -17,13 +17,13 @@ public sealed class VolumeDriver(ApiCluster cluster)
     private readonly ConcurrentDictionary<string, DateTimeOffset> _unwantedSince = new(StringComparer.Ordinal);
     private readonly VolumeSnapshots _snapshots = new(cluster);
 
-    /// <summary>Containers start only after all volumes of the driver are attached to their node.</summary>
+    /// <summary>Containers start only after all volumes of the driver are attached to their node. It mounts no shared volume.</summary>
     public static bool HasVolumes(ApiCluster cluster, JsonObject pod) =>
         Claims(pod).Select(name => cluster.Objects.Find("persistentvolumeclaims", pod.Namespace(), name).Text("spec", "volumeName"))
             .Where(volume => !IsOwnVolume(cluster.Objects.Find("persistentvolumes", "", volume ?? "")))
-            .All(volume => cluster.Objects.List("volumeattachments")
-                .Any(a => a.Text("spec", "source", "persistentVolumeName") == volume && a.NodeName() == pod.NodeName()
-                    && a.Flag("status", "attached")));
+            .All(volume => !IsShared(cluster.Objects.Find("persistentvolumes", "", volume ?? ""))
+                && cluster.Objects.List("volumeattachments").Any(a => a.Text("spec", "source", "persistentVolumeName") == volume
+                    && a.NodeName() == pod.NodeName() && a.Flag("status", "attached")));
 
     public static IEnumerable<string> Claims(JsonObject pod) =>
         pod.Items("spec", "volumes").Select(volume => volume.Text("persistentVolumeClaim", "claimName")).OfType<string>();
@@ -73,6 +73,9 @@ public sealed class VolumeDriver(ApiCluster cluster)
 
     /// <summary>A volume of the user's, such as a local disk or an NFS share, which needs no driver.</summary>
     private static bool IsOwnVolume(JsonObject? volume) => volume is not null && volume.Text("spec", "csi", "driver") != Driver;
+
+    private static bool IsShared(JsonObject? volume) =>
+        volume.Texts("spec", "accessModes").Any(mode => mode is "ReadWriteMany" or "ReadOnlyMany");
 
     private static bool Suits(JsonObject volume, JsonObject claim, string storageClass) =>
         volume.At("spec", "claimRef") is null
@@ -135,7 +138,7 @@ public sealed class VolumeDriver(ApiCluster cluster)
         var size = claim.Gib("spec", "resources", "requests", "storage");
         var source = claim.At("spec", "dataSource") ?? claim.At("spec", "dataSourceRef");
         var snapshot = _snapshots.Find(claim.Namespace(), source);
-        if (size == 0 || (source is not null && snapshot is null))
+        if (size is 0 or > 10_000 || (source is not null && snapshot is null))
             return;
         var name = $"{Prefix("volume")}-{claim.Uid()}";
         var id = (await api.BlockStorage.ListAsync()).FirstOrDefault(v => v.Name == name)?.Id

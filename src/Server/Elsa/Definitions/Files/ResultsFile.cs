@@ -46,7 +46,7 @@ internal sealed record ResultsFile(string Name, string Text)
 
         try
         {
-            var yaml = new KubernetesYaml(YamlPadding.Blank(text), allowsDuplicateKeys: false);
+            var yaml = new KubernetesYaml(YamlPadding.Blank(text), allowsDuplicateKeys: false, AliasBudget.OfNewText());
             return (JsonDocuments.Read(text) ?? [.. yaml.Documents()]) switch
             {
                 [] => (null, "It is empty. Write 'results' or 'cases' into it."),

@@ -34,6 +34,26 @@ public sealed class ApplicationRulesTests
     public void A_fault_is_reported_with_its_path(string yaml, string expected) => Refusal(yaml).ShouldContain(expected);
 
     [Theory]
+    [InlineData("[]", 1, 5)]
+    [InlineData("[]", 10, 2)]
+    [InlineData("a-value-of-thirty-characters-xx", 1, 3)]
+    public void The_aliases_of_all_manifests_share_one_limit(string value, int manifests, int levels)
+    {
+        ClusterSpecReader.Read(Spec(manifests: 1, levels: 2), "demo").Manifests.ShouldHaveSingleItem();
+
+        Refusal(Spec(manifests, levels)).ShouldContain("Aliases may repeat at most 10,000 values and 262,144 characters in all.");
+
+        string Spec(int manifests, int levels)
+        {
+            var lists = Enumerable.Range(0, levels + 1)
+                .Select(level => $"x{level}: &a{level} [{string.Join(", ", Enumerable.Repeat(level == 0 ? value : $"*a{level - 1} ", 10))}]");
+            var entries = Enumerable.Range(0, manifests).Select(number =>
+                $"{{name: m{number}, content: '{{apiVersion: v1, kind: ConfigMap, metadata: {{name: m{number}}}, {string.Join(", ", lists)}}}'}}");
+            return $"manifests: [{string.Join(", ", entries)}]";
+        }
+    }
+
+    [Theory]
     [InlineData("{apiVersion: v1, kind: Secret, metadata: {name: a}, stringData: {key: hunter22}}")]
     [InlineData("{apiVersion: v1, kind: Secret, metadata: {name: a}, data: {key: hunter22}}")]
     [InlineData("{apiVersion: v1, kind: List, items: [{apiVersion: v1, kind: Secret, metadata: {name: a}, data: {key: hunter22}}]}")]
@@ -69,7 +89,7 @@ public sealed class ApplicationRulesTests
     public void Aliases_cannot_fill_the_memory()
     {
         var levels = Enumerable.Range(1, 30).Select(level => $"a{level}: &a{level} [*a{level - 1}, *a{level - 1}, *a{level - 1}]");
-        ManifestText.Read($"a0: &a0 {new string('x', 1000)}\n{string.Join('\n', levels)}").Faults.Single().ShouldContain("too large");
+        ManifestText.Read($"a0: &a0 {new string('x', 1000)}\n{string.Join('\n', levels)}").Faults.Single().ShouldContain("may repeat at most 4,000,000");
     }
 
     [Fact]
