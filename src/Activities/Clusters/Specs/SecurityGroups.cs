@@ -141,6 +141,9 @@ public static class ServiceNetwork
 
     public static string DnsAddress(string cidr) => Address(cidr, 10);
 
+    /// <summary>Leads to the workers whose Traefik is ready.</summary>
+    internal static string ReadyWorkersAddress(string cidr) => Address(cidr, 11);
+
     private static string Address(string cidr, uint offset)
     {
         var bytes = IPNetwork.Parse(cidr).BaseAddress.GetAddressBytes();

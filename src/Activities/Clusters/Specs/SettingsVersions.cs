@@ -28,6 +28,7 @@ internal static class SettingsVersions
         (8, "The traffic probe has a NetworkPolicy, so its tests work beside a default-deny policy."),
         (9, "The volume driver's attacher waits two minutes for an attachment, instead of 15 seconds."),
         (10, "Traefik redirects an Ingress with TLS to HTTPS, from its next change on. This needs Kubernetes 1.36."),
+        (10, "A restart of CoreDNS keeps its pods on different workers."),
         (10, "Pods reach their own sites at the elastic IP of ingress."),
         (10, "The kubelet's files, Traefik's role and the volume driver's sidecars follow the CIS benchmark."),
     ];
@@ -71,6 +72,9 @@ internal static class SettingsVersions
     public static bool RedirectsToHttps(this ClusterSpec spec) => spec.SettingsVersion >= 10;
 
     public static bool AnswersAtIngressAddress(this ClusterSpec spec) => spec.SettingsVersion >= 10 && spec.AddOns.IngressElasticIp;
+
+    /// <summary>Otherwise, the old pods of a rollout count too, and all new ones can land on one worker.</summary>
+    public static bool SpreadsNewDnsPods(this ClusterSpec spec) => spec.SettingsVersion >= 10;
 
     public static bool FollowsCis(this ClusterSpec spec) => spec.SettingsVersion >= 10;
 }

@@ -58,6 +58,11 @@ internal sealed record CoreDnsAddOn() : AddOn(AddOnManifests.CoreDns, "CoreDNS")
             DeploymentOf(objects)["spec"]!["replicas"] = Math.Max(2, replicas);
         if (values.Spec.ImportsDnsZones())
             ImportZones(objects);
+        if (values.Spec.SpreadsNewDnsPods())
+        {
+            var constraint = DeploymentOf(objects).Field("spec.template.spec.topologySpreadConstraints")!;
+            constraint["matchLabelKeys"] = new JsonArray("pod-template-hash");
+        }
     }
 
     private static JsonObject DeploymentOf(IEnumerable<JsonObject> objects) =>

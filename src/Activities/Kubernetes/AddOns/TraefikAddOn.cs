@@ -83,12 +83,30 @@ internal sealed record TraefikAddOn() : AddOn(IngressRules.Traefik, "the ingress
                 ArgumentsOf(objects).Add((JsonNode)flag);
         }
 
+        if (values.Spec.AnswersAtIngressAddress())
+            objects.Add(ReadyWorkers(values.Spec));
         if (values.Spec.AddOns.Ingress != IngressRules.Nginx)
             return;
 
         objects.RemoveAll(item => (string?)item["kind"] == "Service");
         IngressHandover.MarkStandby(objects);
     }
+
+    /// <summary>Traefik's pods have the addresses of their workers, where haproxy has these ports.</summary>
+    private static JsonObject ReadyWorkers(ClusterSpec spec) => new()
+    {
+        ["apiVersion"] = "v1",
+        ["kind"] = "Service",
+        ["metadata"] = new JsonObject { ["name"] = "ready-workers", ["namespace"] = Namespace },
+        ["spec"] = new JsonObject
+        {
+            ["clusterIP"] = ServiceNetwork.ReadyWorkersAddress(spec.Kubernetes.ServiceCidr),
+            ["selector"] = new JsonObject { ["app"] = "traefik" },
+            ["ports"] = new JsonArray(
+                new JsonObject { ["name"] = "http", ["port"] = 80, ["protocol"] = "TCP" },
+                new JsonObject { ["name"] = "https", ["port"] = 443, ["protocol"] = "TCP" }),
+        },
+    };
 
     private static void GrantAllGatewayKinds(List<JsonObject> objects)
     {

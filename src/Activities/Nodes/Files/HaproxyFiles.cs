@@ -63,20 +63,18 @@ internal static class HaproxyFiles
     private static string Config(NodeContext context)
     {
         var port = context.Spec.Kubernetes.ApiPort;
-        var servers = string.Join('\n', context.Masters.Select(master =>
-            $"    server {Word(master.Key)} {Word(master.Value)}:{port} check check-ssl verify required "
-                + $"ca-file {NodePaths.Haproxy}/kubernetes-ca.crt"));
         // The token travels in the PROXY header, as the connection's id.
         var (id, option) = context.IngressToken is { } token
             ? ($"\n    unique-id-format {Word(token)}", " proxy-v2-options unique-id")
             : ("", "");
+        var (http, https) = (OwnSite(context, 80), OwnSite(context, 443));
         return Defaults(context.Spec.ReloadsHaproxy() ? SlowStop : QuickStop) + $"""
             frontend http
-                bind 0.0.0.0:80{id}
+                bind 0.0.0.0:80{id}{http.Rule}
                 default_backend ingress-http
 
             frontend https
-                bind 0.0.0.0:443{id}
+                bind 0.0.0.0:443{id}{https.Rule}
                 default_backend ingress-https
 
             frontend kubernetes-local
@@ -98,9 +96,24 @@ internal static class HaproxyFiles
                 timeout connect 2s
                 timeout server 3600s
                 default-server inter 2s fall 2 rise 1
-            {servers}
-
+            {ApiServers(context)}
+            {http.Backend}{https.Backend}
             """;
+    }
+
+    private static string ApiServers(NodeContext context) => string.Join('\n', context.Masters.Select(master =>
+        $"    server {Word(master.Key)} {Word(master.Value)}:{context.Spec.Kubernetes.ApiPort} check check-ssl verify required "
+            + $"ca-file {NodePaths.Haproxy}/kubernetes-ca.crt"));
+
+    /// <summary>A pod's request to the elastic IP passes no health check, and this worker's own Traefik may be starting.</summary>
+    private static (string Rule, string Backend) OwnSite(NodeContext context, int port)
+    {
+        if (context.IngressAddress is null || context.Spec.AddOns.Ingress != IngressRules.Traefik)
+            return ("", "");
+
+        var service = ServiceNetwork.ReadyWorkersAddress(context.Spec.Kubernetes.ServiceCidr);
+        var rule = $"\n    use_backend own-site-{port} if {{ dst {Word(context.IngressAddress)} }}";
+        return (rule, $"\nbackend own-site-{port}\n    server ready-workers {Word(service)}:{port}\n");
     }
 
     private static string Word(string value) => ConfigText.Word(value, "haproxy.cfg");
