@@ -49,7 +49,7 @@ public sealed class OldRecordsTests : IAsyncDisposable
     [InlineData("worker-add demo --workers 2", "worker-add demo --workers 2")]
     public async Task Without_a_bucket_a_fetch_adopts_what_the_cluster_proves(string command, string note)
     {
-        await _stage.BootstrapAsync(_stage.Spec(more: $"{Desk.Bare}\nnetwork: {{encryption: none}}"));
+        await _stage.BootstrapAsync(_stage.Spec(more: $"{Desk.Bare}\nnetwork: {{encryption: {EncryptionFor(command)}}}"));
         await ForgetAfterwardsAsync(command);
         await ShouldBeAsync("behind");
 
@@ -193,6 +193,9 @@ public sealed class OldRecordsTests : IAsyncDisposable
         var groups = await cloud.AntiAffinityGroups.ListAsync(Token);
         return [.. groups.Where(group => group.Name.Contains("-records-")).Select(group => group.Id)];
     }
+
+    /// <summary>The tunnels know a worker that the spec lacks, so their settings differ until a bootstrap has recorded it.</summary>
+    private static string EncryptionFor(string command) => command.StartsWith("worker-add") ? "none" : "wireguard";
 
     private async Task ShouldBeAsync(string health)
     {

@@ -17,8 +17,8 @@ public sealed class EveryFieldTests
         }
         """;
 
-    /// <summary>This cluster has no Service of type LoadBalancer, no Cilium and no Traefik.</summary>
-    private static readonly string[] Unused = ["addOns.loadBalancers", "images.cilium", "images.ciliumOperator", "images.traefik"];
+    /// <summary>This cluster has no Service of type LoadBalancer, no Cilium and no NGINX.</summary>
+    private static readonly string[] Unused = ["addOns.loadBalancers", "images.cilium", "images.ciliumOperator", "images.ingress"];
 
     /// <summary>`plan` shows the removal or upgrade that a bootstrap refuses.</summary>
     private static readonly string[] OnlyForApply =
@@ -31,11 +31,11 @@ public sealed class EveryFieldTests
           "labels": {"team": "shop"}, "taints": ["team=shop:PreferNoSchedule"], "privateNetworks": ["backend"], "skip": [1],
           "autoscale.max": 5, "kubernetes.version": "v1.37.1", "serviceCidr": "10.101.0.0/16", "clusterDomain": "example.local",
           "endpointName": "api.example.org", "serviceAccountIssuers": ["https://issuer.example.org"], "etcd.version": "v3.6.19",
-          "plugin": "cilium", "encryption": "wireguard", "private": "backend", "podCidr": "10.245.0.0/16", "flannelVersion": "v0.28.12", "cniPluginsVersion": "v1.9.2",
+          "plugin": "cilium", "encryption": "none", "private": "backend", "podCidr": "10.245.0.0/16", "flannelVersion": "v0.28.12", "cniPluginsVersion": "v1.9.2",
           "flannelCniPluginVersion": "v1.9.2-flannel1", "operatingSystem.version": "4757.2.7", "imageUrl": "https://example.org/flatcar.qcow2",
           "imageMd5": "0123456789abcdef0123456789abcdef", "bootMode": "legacy", "Cidrs": ["127.0.0.0/8", "203.0.113.0/24"],
           "issuer": "https://other.example.org", "clientId": "other", "certificateAuthority": "no certificate", "Claim": "other",
-          "addOns.ingress": "none", "standbyIngress": "traefik", "addOns.autoscaler": "other.example.org:8443", "mirror": "https://mirror.example.org",
+          "addOns.ingress": "none", "standbyIngress": "nginx", "addOns.autoscaler": "other.example.org:8443", "mirror": "https://mirror.example.org",
           "registries": {"docker.io": "https://mirror.example.org"}, "timeZone": "Europe/Zurich", "start": "02:00", "bucket": "backups",
           "checksums": {"https://example.org/file": "SHA512"},
           "backup.endpoint": "https://s3.example.org", "settingsVersion": 1, "days": ["Sat"], "freezes": ["2026-12-24"],

@@ -3,6 +3,7 @@ using Masterplan.Activities.Health;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Nodes.WireGuard;
 using Masterplan.Activities.Pki;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
@@ -33,6 +34,7 @@ internal sealed class RecordsAdoption(ClusterScope scope)
         var snapshot = await new ClusterObserver(scope).TakeAsync(SnapshotParts.Nodes);
         await AdoptMastersAsync(snapshot, instances);
         await AdoptVersionsAsync(snapshot);
+        await new MeshUpdate(scope).AdoptKeysAsync();
         await NameGapsAsync(instances);
     }
 

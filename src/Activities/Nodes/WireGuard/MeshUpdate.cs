@@ -30,6 +30,18 @@ internal sealed class MeshUpdate(ClusterScope scope)
         }
     }
 
+    /// <summary>Records the keys of the machines that joined after the records were copied. It changes no node.</summary>
+    public async Task AdoptKeysAsync()
+    {
+        var mesh = await Mesh.ReadAsync(scope);
+        var reports = await ReportsAsync(mesh.Nodes.Where(node => node.IsInService && mesh.LacksKey(node)));
+        var peers = reports
+            .Where(report => mesh.State.Tunnels.All(report.Value.Keys.ContainsKey))
+            .ToDictionary(report => report.Key, report => new Peer(mesh.Find(report.Key)!.Machine.ResourceId!, report.Value.Keys, ""));
+        if (peers.Count > 0)
+            await TunnelRecord.ChangeAsync(scope, record => record with { Peers = record.Peers.SetItems(peers) });
+    }
+
     /// <summary>By the node's name. A node that fails has no report.</summary>
     public async Task<IReadOnlyDictionary<string, TunnelReport>> ReportsAsync(IEnumerable<MeshNode> nodes) =>
         await OnEachAsync(nodes, (node, token) => TunnelReport.ReadAsync(node, token));
