@@ -22,7 +22,7 @@ public sealed record NewerDefault(string Field, string Current, string Default, 
         [
             .. from pair in fields.Zip(SpecField.OffersFor(spec))
                where !isWritten(pair.First) && IsOffered(spec, pair.First, pair.Second.Text)
-               select new NewerDefault(pair.First.Key, pair.First.Text, pair.Second.Text, MayAdopt(pair.First)),
+               select new NewerDefault(pair.First.Key, Shown(pair.First), Shown(pair.Second), MayAdopt(pair.First)),
         ];
 
         bool MayAdopt(SpecField field) => field.Path switch
@@ -33,6 +33,9 @@ public sealed record NewerDefault(string Field, string Current, string Default, 
             _ => field.IsVersion,
         };
     }
+
+    private static string Shown(SpecField field) =>
+        field.Value is IReadOnlyList<SpecItem> items ? $"[{string.Join(", ", items.Select(item => item.Identity()))}]" : field.Text;
 
     private static bool IsOffered(ClusterSpec spec, SpecField field, string offered)
     {

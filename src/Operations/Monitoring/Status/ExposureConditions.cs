@@ -15,7 +15,7 @@ internal static class ExposureConditions
             Kind = ConditionKind.Care,
             Alert = $"Cluster '{status.Cluster}' has an unsafe value in {exposure.Field}",
         };
-        due = due.Fails("A default of an earlier release is unsafe", exposure.Risk);
+        due = due.Fails($"The old default of {exposure.Field} is unsafe", exposure.Risk);
         if (status.NewerDefaults.Any(newer => newer.IsAdoptable && newer.Field == exposure.Field))
             return due.AdviseCommand($"bootstrap {status.Cluster} --adopt-defaults", "ends that");
 
