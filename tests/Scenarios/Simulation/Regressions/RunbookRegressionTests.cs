@@ -60,7 +60,7 @@ public sealed class RunbookRegressionTests
     [Fact]
     [Trait("Length", "long")]
     public Task A_fetch_cancels_a_users_run_that_waits_for_the_lock() =>
-        Script.Of(masters: 1, "backup; own-runbook#1 cutting-command@4 maintenance@5 second-copy@8")
+        Script.Of(masters: 1, "backup; own-runbook#1 cutting-command@4 maintenance@5 second-copy@13")
             .ShouldReachAsync("run cutting-command | cutting-command was cancelled | A second host");
 
     [Fact]
