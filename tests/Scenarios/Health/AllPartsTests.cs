@@ -76,7 +76,7 @@ public sealed class AllPartsTests(ITestOutputHelper output) : IAsyncDisposable
             after: cert-manager
             content: '{apiVersion: cert-manager.io/v1, kind: ClusterIssuer, metadata: {name: own}, spec: {selfSigned: {} } }'
         artifacts: { registries: {registry.k8s.io: 'https://mirror.example.org/v2/k8s'} }
-        backup: {bucket: {{BucketServer.Bucket}}, endpoint: '{{server.Address}}'}
+        backup: {bucket: {{BucketServer.Bucket}}, endpoint: '{{server.Address}}', volumes: []}
         """);
 
     private async Task WaitForDatabaseAsync() =>

@@ -117,7 +117,7 @@ public sealed partial class PlantedFaultTests
     [Trait("Length", "long")]
     [Trait(Breaks, "backups")]
     public Task Backups_that_never_reach_the_bucket_are_found() => ShouldBreakAsync(
-        "no backup in the bucket", Quiet(days: 3),
+        "the newest backup in the bucket is", Quiet(days: 3),
         Simulating.Shipped("etcd-backup").Without("CopyToBucket"),
         Simulating.Shipped("cluster-backup").Without("CopyToBucket"));
 

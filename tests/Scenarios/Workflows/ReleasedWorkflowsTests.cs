@@ -18,6 +18,9 @@ public sealed class ReleasedWorkflowsTests
         Children,
     }
 
+    /// <summary>Their bootstraps have one step for each add-on of their time.</summary>
+    private static readonly string[] WithoutTraefik = [First, "430744d9"];
+
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     /// <summary>Each release as a whole, and the newest one mixed with today's workflows.</summary>
@@ -52,7 +55,7 @@ public sealed class ReleasedWorkflowsTests
         (await stage.RunAsync("backup", "demo")).ShouldExitWith(2);
         await PublishAsync(stage, release, id => IsKept(id, kept));
 
-        await BuildAsync(stage, installsVolumes: release != First);
+        await BuildAsync(stage, installsVolumes: release != First, ingress: WithoutTraefik.Contains(release) ? "nginx" : "traefik");
         await ResizeAsync(stage);
         await UpgradeAsync(stage);
         await RestoreAsync(stage);
@@ -95,15 +98,15 @@ public sealed class ReleasedWorkflowsTests
     private static async Task ShouldBeSettledAsync(Stage stage) =>
         (await stage.ChangesAsync((await stage.RunAsync("bootstrap", "demo")).ShouldSucceed().Run)).ShouldBeEmpty();
 
-    private static async Task BuildAsync(Stage stage, bool installsVolumes)
+    private static async Task BuildAsync(Stage stage, bool installsVolumes, string ingress)
     {
         var receiver = stage.Own(new Receiver(stage));
-        var spec = stage.Spec(3, 2, more: "");
+        var spec = stage.Spec(3, 2, $"addOns: {{ ingress: {ingress} }}");
         var built = (await stage.RunAsync("bootstrap", "demo", "--spec", spec, "--webhook", receiver.Url)).ShouldSucceed();
         (await receiver.NextAsync()).Body.ShouldContain("\"event\":\"succeeded\"");
         built.Summary["warnings"].Contains("volumes", StringComparison.Ordinal).ShouldBe(!installsVolumes, built.ToString());
         if (!installsVolumes)
-            spec = stage.Spec(3, 2, "addOns: { volumes: false, networkPolicies: false }");
+            spec = stage.Spec(3, 2, $"addOns: {{ ingress: {ingress}, volumes: false, networkPolicies: false }}");
         (await stage.RunAsync("bootstrap", "demo", "--spec", spec)).ShouldSucceed();
         await ShouldBeSettledAsync(stage);
         await stage.ShouldBeAsPlannedAsync();
