@@ -37,12 +37,13 @@ public sealed class AimTests
     public async Task Unchanged_child_is_reached_through_its_parent_and_struck_at_each_step()
     {
         var setup = Simulating.Setup(Simulating.Shipped("spares-delete"));
+        var aim = new Aim(setup, seed: 1, given: null);
 
-        var broken = await Task.Run(() => new Aim(setup, seed: 1, given: null).PlayAsync((_, _) => { }));
+        var broken = await Task.Run(() => aim.PlayAsync((_, _) => { }));
 
         broken.ShouldBeNull(broken?.Told());
         var count = setup.Tally.Counts.ShouldHaveSingleItem();
-        (count.Ran, count.Succeeded).ShouldBe((28, 28));
+        (count.Ran, count.Succeeded, aim.SweptPairs).ShouldBe((25, 25, 32));
         count.Struck.ShouldBe(
             ["Unmark", "FindSpares", "CordonSpares", "CordonSpare", "RemoveSpares", "ForgetSpares"],
             ignoreOrder: true);
