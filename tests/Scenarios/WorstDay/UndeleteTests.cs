@@ -113,7 +113,7 @@ public sealed class UndeleteTests
     public async Task Kept_volume_is_bound_again_and_a_deleted_one_is_not_replaced_by_an_empty_one()
     {
         await using var stage = new Stage();
-        await stage.SucceedAsync($"bootstrap demo --spec {stage.Spec(more: "addOns: { coreDns: false, metricsServer: false, ingress: none, networkPolicies: false }")}");
+        await stage.SucceedAsync($"bootstrap demo --spec {stage.Spec(more: "addOns: { coreDns: false, metricsServer: false, ingress: none, networkPolicies: false }\nbackup: { volumes: [] }")}");
         var lost = Workloads.Database.Replace("default", "shop");
         var kept = lost.Replace("database", "kept").Replace("accessModes", "storageClassName: exoscale-sbs-retain, accessModes");
         await stage.KubectlSucceedsAsync($"apply -f {stage.Write($"{Shop}\n---\n{lost}\n---\n{kept}")}");
