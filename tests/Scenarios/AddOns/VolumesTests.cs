@@ -71,7 +71,7 @@ public sealed class VolumesTests
         (moved with { BlockStorageSnapshots = null }).ShouldBe(volume with { Instance = new(instance) });
 
         var waiter = new OperationWaiter(cloud.Operations, stage.Clock, stage.Rehearsal.Speed);
-        var snapshot = (await waiter.WaitAsync(await cloud.BlockStorage.CreateSnapshotAsync(volume.Id, "by-hand", Token), "The snapshot", cancellationToken: Token)).ReferenceId;
+        await waiter.WaitAsync(await cloud.BlockStorage.CreateSnapshotAsync(volume.Id, "by-hand", Token), "The snapshot", cancellationToken: Token);
         var gone = (await stage.RunAsync("teardown", "demo")).ShouldSucceed().Summary;
         gone["warnings"].ShouldContain($"The volume {volume.Name} (10 GiB) stays in zone ch-gva-2");
         gone["warnings"].ShouldContain("The volume-snapshot by-hand (10 GiB) stays in zone ch-gva-2");
@@ -79,7 +79,14 @@ public sealed class VolumesTests
         (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(1, 1, AddOns))).ShouldSucceed();
         (await stage.RunAsync("teardown", "demo", "--delete-volumes")).ShouldSucceed();
         (await cloud.BlockStorage.ListAsync(Token)).ShouldHaveSingleItem().Instance.ShouldBeNull();
-        await waiter.WaitAsync(await cloud.BlockStorage.DeleteSnapshotAsync(snapshot, Token), "Deleting the snapshot", cancellationToken: Token);
+        var snapshots = await cloud.BlockStorage.ListSnapshotsAsync(Token);
+        snapshots.Count.ShouldBe(2, "One is of the backup before the upgrade.");
+        foreach (var snapshot in snapshots)
+        {
+            gone["warnings"].ShouldContain(snapshot.Name!);
+            await waiter.WaitAsync(await cloud.BlockStorage.DeleteSnapshotAsync(snapshot.Id, Token), "Deleting a snapshot", cancellationToken: Token);
+        }
+
         await waiter.WaitAsync(await cloud.BlockStorage.DeleteAsync(volume.Id, Token), "Deleting the volume", cancellationToken: Token);
         await stage.ShouldBeEmptyAsync();
     }

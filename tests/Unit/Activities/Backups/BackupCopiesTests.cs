@@ -94,7 +94,7 @@ public sealed class BackupCopiesTests(BackupCopiesTests.Server server) : IClassF
         var backups = host.Services.GetRequiredService<EtcdBackups>();
         var backup = await backups.FindAsync("demo", id, Token);
         backups.Read(backup, EtcdCluster.Infra, 0).LongLength.ShouldBe(backup.Snapshots.Single(snapshot => snapshot.Etcd == "infra").Size);
-        (await host.Registry.PlanAsync("demo", Token)).Spec.Etcd.Version.ShouldBe("v3.6.18");
+        (await host.Registry.PlanAsync("demo", Token)).Spec.Etcd.Version.ShouldBe("v3.6.17");
         host.Secrets.Missing("demo").ShouldBeEmpty();
         folder.Delete(recursive: true);
     }
