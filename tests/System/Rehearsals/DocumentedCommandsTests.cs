@@ -58,7 +58,7 @@ public sealed partial class DocumentedCommandsTests
         commands[0].ShouldStartWith("./masterplan selftest");
         commands[1].ShouldStartWith("./masterplan init");
         commands[^1].ShouldStartWith("./masterplan teardown");
-        (await stage.BashAsync(string.Join('\n', commands))).ShouldSucceed();
+        (await stage.BashAsync(Answered(string.Join('\n', commands)))).ShouldSucceed();
     }
 
     [Fact]
@@ -116,8 +116,14 @@ public sealed partial class DocumentedCommandsTests
         var part = page[page.IndexOf(from, StringComparison.Ordinal)..page.IndexOf(to, StringComparison.Ordinal)];
         var script = string.Concat(Commands().Matches(part).Select(block => block.Groups[1].Value));
         script.ShouldNotBeEmpty();
-        return script;
+        return Answered(script);
     }
+
+    /// <summary>The pages are for a terminal, where these commands ask.</summary>
+    private static string Answered(string script) => Asking().Replace(script, "$0 --yes");
+
+    [GeneratedRegex(@"^\./masterplan (restore|master-replace|teardown) \S+", RegexOptions.Multiline)]
+    private static partial Regex Asking();
 
     [GeneratedRegex("run ([0-9a-f]+) suspended")]
     private static partial Regex SuspendedRun();
