@@ -79,7 +79,7 @@ public sealed class ReleasedClusterTests
                 }
 
                 // The recorded list leaves out checks that had nothing to do.
-                string[] checks = ["repair-check", "problem-check", "os-maintenance", "cluster-backup"];
+                string[] checks = ["repair-check", "problem-check", "os-maintenance", "cluster-backup", "certificate-renewal"];
                 var recorded = File.ReadLines(set.PathOf("runs.json")).Select(line => new Line(line)["id"]).ToList();
                 (await stage.RunAsync("runs", "--all")).ShouldSucceed().Lines
                     .Where(line => recorded.Contains(line["id"]) || !checks.Contains(line["definition"]))
