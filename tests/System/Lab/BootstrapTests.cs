@@ -34,7 +34,7 @@ public sealed class BootstrapTests
         JsonElement.Parse(network).GetProperty("Network").GetString().ShouldBe("10.244.0.0/16");
 
         await SwitchAsync(cloud, "lab-master-3");
-        (await cloud.RunAsync("teardown", "lab")).ShouldExitWith(0);
+        (await cloud.RunAsync("teardown", "lab", "--yes")).ShouldExitWith(0);
         cloud.Nodes.ShouldBeEmpty();
     }
 

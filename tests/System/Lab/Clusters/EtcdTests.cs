@@ -94,7 +94,7 @@ public sealed class EtcdTests(BuiltCluster lab)
         await ApplyAsync("kept", "hello");
         var address = lab.AddressOf(lost);
         await lab.Node(lost).CutPowerAsync();
-        (await lab.Cloud.RunAsync("master-replace", "lab", lost)).ShouldExitWith(0);
+        (await lab.Cloud.RunAsync("master-replace", "lab", lost, "--yes")).ShouldExitWith(0);
         lab.AddressOf(lost).ShouldNotBe(address);
         await lab.MeetAnewAsync(lost);
         foreach (var (cluster, _, _) in Both)
