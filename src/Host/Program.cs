@@ -2,7 +2,7 @@ using Masterplan.Host.Commands;
 using Masterplan.Operations.Setup;
 
 var root = RootCommandFactory.Create();
-HintWriter.Install(root, args);
+TerminalWriter.Install(root, args);
 UserInput.Install();
 LoopbackBypass.Install();
 return await CommandRunner.RunAsync(root, args);

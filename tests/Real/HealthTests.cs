@@ -129,10 +129,15 @@ public sealed class HealthTests(RealCluster cluster) : RealTests(cluster)
     }
 
     [RealFact]
-    public async Task Each_fault_is_the_only_finding_until_it_is_undone()
+    public Task Each_fault_is_the_only_finding_until_it_is_undone() => TryAsync(UsageFaults.All.Concat(PodFaults.All));
+
+    [RealFact]
+    public Task Each_broken_path_and_unserved_object_is_the_only_finding_until_it_is_undone() => TryAsync(ModelFaults.All);
+
+    private async Task TryAsync(IEnumerable<Fault> faults)
     {
         await Cluster.BuildOnceAsync();
-        foreach (var fault in UsageFaults.All.Concat(PodFaults.All))
+        foreach (var fault in faults)
         {
             Lab.Timeline.Note($"Fault {fault.Name}");
             string[] broken = fault.Place == Place.Worker ? [Worker.Machine.Name] : [];

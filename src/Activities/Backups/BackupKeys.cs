@@ -52,7 +52,7 @@ internal static class BackupKeys
     private static SecretException Refusal(ClusterScope scope, string keys) => new(
         $"No backup was taken, because this host lacks an encryption key of cluster '{scope.Cluster}' ({keys}). "
         + "A restore could not read the Secrets. "
-        + $"`masterplan backup {scope.Cluster} --fetch` brings the records up to date.");
+        + $"`masterplan backup {scope.Cluster} --fetch` brings the state up to date.");
 
     private static Task<List<string>?> LackingAsync(ClusterScope scope, string master) =>
         OrNullAsync(async () =>

@@ -270,4 +270,7 @@ public sealed record BucketKey(string Id, string Secret)
 }
 
 public sealed class BucketException(string message, bool isTransient, Exception? inner = null)
-    : MasterplanException(message, isTransient, inner, exitCode: 4);
+    : MasterplanException(message, isTransient, inner, exitCode: 4)
+{
+    private protected override Cause UsualCause => new Cause.BucketFails();
+}

@@ -20,7 +20,7 @@ internal static class ClaimedVolumes
         if (!scope.Plan.Spec.AddOns.Volumes)
             return snapshots;
 
-        var seen = await Observed.ReadAsync(scope, "The claims", Patience,
+        var seen = await Observed.ReadAsync(scope, "The PVCs", Patience,
             async own => await ReadAsync(own, await own.AnyApiServerAsync()));
         return snapshots.ConvertAll(one =>
             one.Etcd == EtcdCluster.Kubernetes.Id ? one with { Claims = seen.Value } : one);
@@ -37,14 +37,14 @@ internal static class ClaimedVolumes
             : [];
 
     public static string DescribeLost(string claim) =>
-        $"Claim {claim} has no data, because its volume was deleted. "
+        $"PVC {claim} has no data, because its volume was deleted. "
         + "Revert it to a backup that has its snapshot, or delete it.";
 
     /// <summary>A sentence for each claim that a restore would bring back without its volume.</summary>
     public static async Task<List<string>> LostSinceAsync(ClusterScope scope, EtcdBackup backup)
     {
         const string Unknown =
-            "Claims whose volumes were deleted since the backup return without their data.";
+            "PVCs whose volumes were deleted since the backup return without their data.";
         if (backup.Of(EtcdCluster.Kubernetes).Claims is not { } claims)
             return scope.Plan.Spec.AddOns.Volumes ? [Unknown] : [];
 
@@ -53,7 +53,7 @@ internal static class ClaimedVolumes
         return seen.Value?.ConvertAll(Describe) ?? [$"{Unknown} {seen.Reason}"];
 
         static string Describe(string claim) =>
-            $"Claim {claim} returns without its data, because its volume was deleted.";
+            $"PVC {claim} returns without its data, because its volume was deleted.";
     }
 
     private static async Task<Dictionary<string, Guid>> ReadAsync(ClusterScope scope, KubernetesApi api)

@@ -98,7 +98,7 @@ internal sealed record ClusterRecords(
         return Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(lasting)));
     }
 
-    public override string ToString() => $"the records of cluster '{Cluster.Name}'";
+    public override string ToString() => $"the state of cluster '{Cluster.Name}'";
 
     private static IQueryable<DocumentRow> DocumentsOf(ClusterDatabase database, string cluster)
     {

@@ -29,7 +29,7 @@ internal static class KeyCopy
         {
             throw new BucketException($"The old keys stay until the bucket has the new ones. {fault.Message}", fault.IsTransient, fault)
             {
-                Cause = Causes.KeysNotCopied,
+                Cause = new Cause.KeysNotCopied(),
             };
         }
     }

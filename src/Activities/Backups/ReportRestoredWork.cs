@@ -7,7 +7,7 @@ using Masterplan.Activities.Steps;
 namespace Masterplan.Activities.Recovery;
 
 [Activity("Masterplan", "Recovery",
-    "After a restore, warns of unfinished Jobs, returned cordons, and claims whose volumes are gone.",
+    "After a restore, warns of unfinished Jobs, returned cordons, and PVCs whose volumes are gone.",
     DisplayName = "Report restored work")]
 public sealed class ReportRestoredWork : ClusterActivity, IUnplanned
 {

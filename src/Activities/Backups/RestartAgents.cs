@@ -52,7 +52,7 @@ public sealed class RestartAgents : ClusterActivity, IPreviewed
             string[] agents = withFlannel ? [NodeUnits.Flanneld, NodeUnits.Kubelet] : [NodeUnits.Kubelet];
             await scope.RestartAsync(node, agents);
             await node.UploadAsync([mark], scope.CancellationToken);
-            return needsPlace ? Progress.NotYet($"Node '{node.Name}' restarts its agents") : null;
+            return needsPlace ? Progress.NotReady(node.Name, $"Node '{node.Name}' restarts its agents") : null;
         }
     }
 

@@ -196,7 +196,7 @@ public sealed class RestoreEtcd : ClusterActivity, IPreviewed, IMayBeExempt
         if (state is "inactive" or "failed")
             return null;
 
-        return Progress.NotYet($"infra-etcd on '{node.Name}' is {state}");
+        return Progress.NotReady(node.Name, $"infra-etcd on '{node.Name}' is {state}");
     }
 
     private static async Task KillInfraEtcdAsync(INode node, CancellationToken cancellationToken)

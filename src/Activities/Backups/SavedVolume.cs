@@ -29,9 +29,9 @@ public sealed record SavedVolume(string Claim, Guid? Snapshot = null, string? Pr
     internal string Describe(string backup)
     {
         if (Snapshot is not null)
-            return $"Backup {backup} has an unprepared snapshot of claim {Claim}. {Problem}";
+            return $"Backup {backup} has an unprepared snapshot of PVC {Claim}. {Problem}";
 
-        var subject = Claim == All ? "all volumes" : $"the volume of claim {Claim}";
+        var subject = Claim == All ? "all volumes" : $"the volume of PVC {Claim}";
         return $"Backup {backup} lacks {subject}. {Problem ?? "Its snapshot was not completed."}";
     }
 }

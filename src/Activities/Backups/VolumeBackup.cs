@@ -117,11 +117,11 @@ internal static class VolumeBackup
         foreach (var entry in scope.Plan.Spec.SavedVolumes().Except(claims.Select(claim => claim.Entry)))
         {
             if (entry!.Identity() != VolumeBackupSpec.AllNamespaces)
-                scope.Warn($"backup.volumes: The entry '{entry.Identity()}' matches no bound claim.");
+                scope.Warn($"backup.volumes: The entry '{entry.Identity()}' matches no bound PVC.");
         }
 
         foreach (var claim in claims.Where(claim => claim is { Entry: not null, CloudId: null }))
-            scope.Warn($"Claim {claim} gets no snapshot, because its volume is not Exoscale's.");
+            scope.Warn($"PVC {claim} gets no snapshot, because its volume is not Exoscale's.");
 
         return claims.FindAll(claim => claim.IsCovered);
     }

@@ -30,7 +30,7 @@ public sealed class WaitForPreviousMaster : NodeActivity, IUnplanned, ISafeguard
         if (EtcdCluster.All.All(etcd => ListeningPort.Find(listening, [etcd.MetricsPort]) is not null))
             return Progress.Done;
 
-        return Progress.NotYet($"etcd on '{previous.Name}' is starting");
+        return Progress.NotReady(previous.Name, $"etcd on '{previous.Name}' is starting");
     }
 
     /// <summary>One broken master must not keep the others from their quorum.</summary>

@@ -27,7 +27,7 @@ public abstract class CloudActivity : ClusterActivity, IOnlyChanges
             if (step.IsSettled)
                 return Progress.Done;
             if (step.Changes.Count == 0)
-                return Progress.NotYet(step.Awaited, OperationPolling.Delay(TimeSpan.Zero));
+                return Progress.NotYet(new Cause.CloudRefuses(), step.Awaited, OperationPolling.Delay(TimeSpan.Zero));
 
             var now = scope.Clock.GetUtcNow();
             var ordered = step.Changes.Select(change => new Order(change.Operation, change.What, now));
@@ -74,7 +74,7 @@ public abstract class CloudActivity : ClusterActivity, IOnlyChanges
         if (running.Count > 1)
             what += $", and {running.Count - 1} more";
 
-        return Progress.NotYet(what, PollingDelay(scope, running.Min(order => order.Since)));
+        return Progress.NotYet(new Cause.CloudRefuses(), what, PollingDelay(scope, running.Min(order => order.Since)));
     }
 
     private static void Store(ClusterScope scope, List<Order> running)

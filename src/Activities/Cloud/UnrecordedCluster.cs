@@ -29,7 +29,7 @@ internal static class UnrecordedCluster
             {
                 var instances = await clouds.Zone(zone).Instances.ListAsync(null, token);
                 if (instances.Any(one => !one.IsLeaving && Labels.Belongs(one.Labels, plan.Name)))
-                    return $"It has instances in zone {zone}, but this host lacks its records and keys.";
+                    return $"It has instances in zone {zone}, but this host lacks its state and keys.";
             }
             catch (ExoscaleException) when (zone != plan.Spec.Zone)
             {

@@ -12,7 +12,7 @@ internal sealed partial class ClusterObserver
     private async Task<ClusterSnapshot> WithCareAsync(ClusterSnapshot snapshot)
     {
         var gaps = BackupGapsAsync();
-        var lost = await ReadApiAsync("The claims", ClaimedVolumes.LostAsync);
+        var lost = await ReadApiAsync("The PVCs", ClaimedVolumes.LostAsync);
         var credentials = await Observed.ReadAsync(scope, "The old credentials", Patience,
             own => OldCredentialsAsync(own, Api));
 

@@ -115,10 +115,12 @@ internal sealed record ClusterSnapshot(ClusterPlan Plan, DateTimeOffset At)
     /// <summary>Null if the machine did not answer over SSH.</summary>
     public MachineFacts? FactsOf(string node) => Machines.GetValueOrDefault(node).Value;
 
+    /// <summary>Whether the machine was asked over SSH, and gave no answer in time.</summary>
+    public bool IsUnanswered(string node) => Machines.ContainsKey(node) && FactsOf(node) is null;
+
     /// <summary>Whether the machine was asked, and shows no sign of life: not over SSH, in the API, or in etcd.</summary>
     public bool IsSilent(string node) =>
-        Machines.ContainsKey(node)
-        && FactsOf(node) is null
+        IsUnanswered(node)
         && !IsReady(node)
         && !ReadyApiServers.Contains(node)
         && !Etcd.Values.Any(etcd => etcd.Value?.Answers(node) == true);

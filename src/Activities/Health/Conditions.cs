@@ -42,7 +42,21 @@ internal static class Conditions
             .SelectMany(rule => rule.Judge(snapshot))
             .ToList();
         var causes = conditions.FindAll(condition => condition is { IsFalse: true, HarmsHealth: true });
-        return conditions.ConvertAll(condition => Explain(condition, causes, snapshot));
+        return OnePerSlowNode(conditions.ConvertAll(condition => Explain(condition, causes, snapshot)), snapshot);
+    }
+
+    private static List<Condition> OnePerSlowNode(List<Condition> conditions, ClusterSnapshot snapshot)
+    {
+        var first = new Dictionary<string, string>(StringComparer.Ordinal);
+        return conditions.ConvertAll(condition =>
+        {
+            var isUnanswered = condition is { IsUnknown: true, Node: not null } && snapshot.IsUnanswered(condition.Node);
+            var node = isUnanswered ? condition.Node : condition.SlowNode;
+            if (node is null || !condition.HarmsHealth || first.TryAdd(node, condition.Key))
+                return condition;
+
+            return condition with { ExplainedBy = condition.ExplainedBy ?? first[node] };
+        });
     }
 
     private static Condition Explain(Condition condition, List<Condition> causes, ClusterSnapshot snapshot)

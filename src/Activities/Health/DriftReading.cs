@@ -26,6 +26,8 @@ internal sealed record DriftReading
 
     public Observed<IReadOnlyList<IngressConflict>> IngressConflicts { get; init; }
 
+    public Observed<IReadOnlyList<UnservedObject>> Unserved { get; init; }
+
     public Observed<IReadOnlyList<UnboundClaim>> UnboundClaims { get; init; }
 
     public Observed<IReadOnlyList<ObjectReport>> Reports { get; init; }
@@ -58,6 +60,7 @@ internal sealed record DriftReading
             {
                 Cloud = new(null, reason), Objects = new(null, reason), ApiSlices = new(null, reason), Nodes = [.. nodes],
                 IngressConflicts = new(null, reason), UnboundClaims = new(null, reason), Reports = new(null, reason),
+                Unserved = new(null, reason),
             };
         }
 
@@ -68,7 +71,8 @@ internal sealed record DriftReading
         {
             Pending = pending,
             IngressConflicts = await observer.ReadApiAsync("The Ingresses", IngressConflict.FindAllAsync),
-            UnboundClaims = await observer.ReadApiAsync("The claims", UnboundClaim.FindAllAsync),
+            Unserved = await observer.ReadApiAsync("The objects that add-ons serve", UnservedObjects.FindAllAsync),
+            UnboundClaims = await observer.ReadApiAsync("The PVCs", UnboundClaim.FindAllAsync),
             Reports = await ReadReportsAsync(observer, snapshot, await pods),
             Nodes = await NodeInspection.ReadAllAsync(scope, await overSsh),
             Cloud = await cloud,
@@ -104,7 +108,7 @@ internal sealed record DriftReading
         ClusterObserver observer, ClusterSnapshot snapshot, Observed<IReadOnlyList<V1Pod>> pods)
     {
         if (pods.Value is null)
-            return new(null, pods.Reason);
+            return new(null, pods.Reason) { IsError = pods.IsError };
 
         var nodes = snapshot.Nodes.Value!.Values.Where(node => node.IsReady() && !snapshot.IsAbsent(node.Name())).ToList();
         return await observer.ReadApiAsync("The cluster's objects", (own, api) => ObjectReports.FindAllAsync(own, api, nodes, pods.Value));

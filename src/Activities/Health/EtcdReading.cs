@@ -113,7 +113,7 @@ internal sealed record EtcdReading(IReadOnlyList<EtcdMember> Members, EtcdHealth
         var isUnlisted = masters > 1 && seen.Members.All(member => member.Status is null);
         var summary = isUnlisted
             ? $"0 of {masters} members are healthy; without a quorum, none can be asked"
-            : EtcdHealth.Naming(plan.Name, health.Summary);
+            : health.Summary;
 
         return new(seen.Members, health with { Summary = summary })
         {

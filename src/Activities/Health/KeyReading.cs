@@ -5,7 +5,7 @@ using Masterplan.Activities.Scopes;
 
 namespace Masterplan.Activities.Health;
 
-/// <summary>A master, with the files of keys in which it differs from the records and the others.</summary>
+/// <summary>A master, with the files of keys in which it differs from Masterplan's state and the others.</summary>
 internal sealed record KeyReading(string Master, Observed<IReadOnlyList<string>> Damaged)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(25);

@@ -91,7 +91,7 @@ internal static class InstanceLinks
         if (missing.Count > 0)
             return Progress.NotYet($"{string.Join(", ", missing)} registers again with the new instance", TimeSpan.FromSeconds(1));
         return replaced.FirstOrDefault(name => !nodes[name].IsReady()) is { } starting
-            ? Progress.NotYet($"Node '{starting}' is starting: {nodes[starting].WhyNotReady()}") : null;
+            ? Progress.NotReady(starting, $"Node '{starting}' is starting: {nodes[starting].WhyNotReady()}") : null;
     }
 
     private static StepTimer SinceDeletion(ClusterScope scope) => new(scope.Context, "CsiNodeSince");

@@ -315,7 +315,7 @@ public sealed class KubernetesApi(string server, HttpClient http) : IDisposable
     public void Dispose() => http.Dispose();
 
     /// <summary>
-    /// A cancel waits briefly for the answer. An abandoned cordon or extra replica could take effect after the run's cleanup.
+    /// A cancel waits briefly for the answer. An abandoned cordon or surge pod could take effect after the run's cleanup.
     /// </summary>
     private async Task<HttpResponseMessage> MergeAsync(
         string manager, string path, JsonObject patch, CancellationToken cancellationToken)
@@ -390,5 +390,10 @@ public sealed class KubernetesException(string message, bool isTransient, Except
     /// <summary>The API server's own refusal.</summary>
     internal (HttpStatusCode Status, string Text)? Answer { get; init; }
 
+    /// <summary>A busy server asks its clients to come back later.</summary>
+    internal override bool IsAnswer => Answer is { Status: not HttpStatusCode.TooManyRequests };
+
     internal bool IsInvalidObject => Answer?.Status == HttpStatusCode.UnprocessableEntity;
+
+    private protected override Cause UsualCause => new Cause.ApiRefuses();
 }

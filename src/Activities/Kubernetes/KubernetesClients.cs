@@ -118,7 +118,7 @@ public static class ClusterScopeExtensions
         if (readiness.IsReady)
             return Progress.Done;
 
-        return Progress.NotYet($"The API server of '{master}' is not ready: {readiness.Error}");
+        return Progress.NotReady(master, $"The API server of '{master}' is not ready: {readiness.Error}");
     }
 
     public static async Task DeleteNodeObjectAsync(this ClusterScope scope, KubernetesApi api, string name)
@@ -156,7 +156,7 @@ public static class ClusterScopeExtensions
         var masters = scope.Preview is null ? (await scope.HeldAsync()).AddressesOf(scope.Plan.Masters).ToList() : [];
         if (masters is [.., var (last, _)] && (await scope.ApiServerAsync(last)).LastReadiness?.Error is { } error)
             message += $" The last error: {error}.";
-        throw new KubernetesException(message, isTransient: true);
+        throw new KubernetesException(message, isTransient: true) { Cause = new Cause.ApiUnavailable() };
     }
 
     internal static string NoneIsReady(this ClusterScope scope) =>

@@ -15,16 +15,18 @@ public sealed class WaitForApiServer : ClusterActivity, IUnplanned
     {
         var name = scope.OptionalNode(Node);
         var masters = name.Length > 0 ? [name] : scope.Plan.Masters.Select(master => master.Name).ToList();
-        var missing = new List<string>();
+        var missing = new List<(string Master, string Error)>();
         foreach (var master in masters)
         {
             var api = await scope.ApiServerAsync(master);
             if (await api.ReadinessAsync(scope.CancellationToken) is { Error: { } error })
-                missing.Add($"{master} ({error})");
+                missing.Add((master, error));
         }
 
-        return missing.Count == 0
-            ? Progress.Done
-            : Progress.NotYet($"API server not ready on {string.Join(", ", missing)}");
+        if (missing.Count == 0)
+            return Progress.Done;
+
+        var places = string.Join(", ", missing.Select(one => $"{one.Master} ({one.Error})"));
+        return Progress.NotReady(missing[0].Master, $"API server not ready on {places}");
     }
 }

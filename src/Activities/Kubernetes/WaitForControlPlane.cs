@@ -11,7 +11,7 @@ namespace Masterplan.Activities.Kubernetes;
 public sealed class WaitForControlPlane : ClusterActivity, IPreviewed, ISafeguard
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope) =>
-        await ObstacleAsync(scope) is { } obstacle ? Progress.NotYet(obstacle) : Progress.Done;
+        await ObstacleAsync(scope) is { } obstacle ? Progress.NotYet(Cause.AllMasters, obstacle) : Progress.Done;
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => scope.GateAsync(AttemptAsync);
 

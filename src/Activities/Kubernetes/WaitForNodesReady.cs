@@ -29,7 +29,7 @@ public sealed class WaitForNodesReady : ClusterActivity, IUnplanned
             await RegisterAgainAsync(scope, missing);
         var unready = nodes.Unready(wanted);
         return unready is [var (name, why), ..]
-            ? Progress.NotYet($"{wanted.Count - unready.Count} of {wanted.Count} nodes are Ready; '{name}': {why}")
+            ? Progress.NotReady(name, $"{wanted.Count - unready.Count} of {wanted.Count} nodes are Ready; '{name}': {why}")
             : await RestartedKubelets.WaitAsync(scope, wanted.Intersect(restarted));
     }
 

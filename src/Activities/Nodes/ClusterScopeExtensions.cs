@@ -76,7 +76,7 @@ public static class ClusterScopeExtensions
                 + $"Run `masterplan bootstrap {scope.Cluster}` to launch it.",
                 isTransient: true)
             {
-                Cause = Causes.NotLaunched,
+                Cause = new Cause.NotLaunched(node),
             };
 
     /// <summary>For a node that the same workflow launched: without an address, the launch was skipped.</summary>

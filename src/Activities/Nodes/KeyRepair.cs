@@ -42,7 +42,7 @@ internal static class KeyRepair
         await scope.UploadAsync(node, marks);
         marks.ForEach(mark => found[mark.Path] = mark.Fact);
         var names = string.Join(", ", paths);
-        scope.Warn($"Node '{node.Name}' has damaged keys, and gets those of the records: {names}.");
+        scope.Warn($"Node '{node.Name}' has damaged keys, and gets those of Masterplan's state: {names}.");
     }
 
     /// <summary>The kubelet ignores the comment, but the manifest now differs from the plan.</summary>

@@ -26,7 +26,7 @@ internal static class OutdatedRecords
             return;
 
         scope.Secrets.SaveEncryptionKeys(scope.Cluster, [.. newer.UnionBy(stored, key => key.Secret)]);
-        scope.Warn($"Node '{node.Name}' has a newer encryption key than the records. It is stored now.");
+        scope.Warn($"Node '{node.Name}' has a newer encryption key than Masterplan's state. It is stored now.");
     }
 
     /// <summary>
@@ -58,7 +58,7 @@ internal static class OutdatedRecords
         if ((await scope.FootprintAsync()).Does(Duties.RotateAuthorities))
             return;
 
-        throw new SecretException($"Node '{node}' has dropped keys that the records still trust, and nothing was replaced. "
+        throw new SecretException($"Node '{node}' has dropped keys that Masterplan still trusts, and nothing was replaced. "
             + $"Restore a newer database. Without one, cancel this run and run `masterplan rotate {scope.Cluster} --complete`.");
     }
 
@@ -71,7 +71,7 @@ internal static class OutdatedRecords
         // A cancelled upgrade may have installed it without starting it.
         await scope.RestartAsync(node, [NodeUnits.Kubelet]);
         await scope.RememberAsync(node.Name, row => row.Version = found.ToString());
-        scope.Warn($"Node '{node.Name}' has {found}, newer than its records. It keeps that version.");
+        scope.Warn($"Node '{node.Name}' has {found}, newer than its recorded version. It keeps that version.");
         var rows = (await scope.NodesAsync()).IntersectBy(scope.Plan.AllNodes.Select(planned => planned.Name), row => row.Name);
         if (scope.Preview is null && rows.All(row => row.Version == found.ToString()))
             await scope.Registry.SetVersionAsync(scope.Cluster, found, scope.CancellationToken);

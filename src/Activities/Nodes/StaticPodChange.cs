@@ -64,7 +64,7 @@ internal static class StaticPodChange
         foreach (var pod in pods)
         {
             if (!sandboxes.Exists(sandbox => sandbox.IsReady && sandbox.Uid == pod.Uid))
-                return Progress.NotYet($"Static pod '{pod.Name}' on '{node.Name}' is starting");
+                return Progress.NotReady(node.Name, $"Static pod '{pod.Name}' on '{node.Name}' is starting");
         }
 
         return Progress.Done;
@@ -160,7 +160,7 @@ internal static class StaticPodChange
 
         var stopping = obstacles.Find(obstacle => obstacle.BusyPort is null);
         if (stopping is not null)
-            return Progress.NotYet($"The old static pod '{stopping.Pod.Name}' on '{node.Name}' is stopping");
+            return Progress.NotReady(node.Name, $"The old static pod '{stopping.Pod.Name}' on '{node.Name}' is stopping");
 
         var (pod, busy) = obstacles[0];
         throw new NodeException(
@@ -168,7 +168,7 @@ internal static class StaticPodChange
                 + "The step is retried until its deadline. If the port stays busy, end that process.",
             isTransient: true)
         {
-            Cause = pod.Name == StaticPods.Etcd ? Causes.EtcdPortBusy : null,
+            Cause = pod.Name == StaticPods.Etcd ? new Cause.EtcdPortBusy(node.Name) : new Cause.NodeNotReady(node.Name),
         };
     }
 

@@ -49,14 +49,14 @@ public sealed class WaitForNode : NodeActivity, IPreviewed, IGivesVerdict
                 return EndSilent(scope.Context, name);
 
             // A booting machine does not answer yet.
-            return Progress.NotYet(exception.Message);
+            return Progress.NotYet(Causes.Of(exception), exception.Message);
         }
         catch (NodeException exception) when (exception.IsKeyRefused)
         {
             // At the first boot, Flatcar's sshd can answer before update-ssh-keys has merged the key.
             if ((await scope.Registry.NodeAsync(scope.Cluster, name, scope.CancellationToken)).ConfiguredAt is not null)
                 throw;
-            return Progress.NotYet(exception.Message);
+            return Progress.NotYet(Causes.Of(exception), exception.Message);
         }
     }
 
@@ -83,7 +83,7 @@ public sealed class WaitForNode : NodeActivity, IPreviewed, IGivesVerdict
         }
         catch (NodeException booting) when (booting.IsTransient || booting.IsKeyRefused)
         {
-            return Progress.NotYet(booting.Message);
+            return Progress.NotYet(Causes.Of(booting), booting.Message);
         }
     }
 
@@ -126,7 +126,7 @@ public sealed class WaitForNode : NodeActivity, IPreviewed, IGivesVerdict
         if (await LacksBinariesAsync(scope, node, state))
             state = await DownloadAsync(scope, node);
         if (state is not ("active" or "inactive"))
-            return Progress.NotYet($"Node '{node.Name}' answers; its binaries are not unpacked yet ({state})");
+            return Progress.NotReady(node.Name, $"Node '{node.Name}' answers; its binaries are not unpacked yet ({state})");
         if ((await scope.NodeAsync(node.Name)).ConfiguredAt is null)
             await TemplateTrial.EndAsync(scope, scope.Plan.Node(node.Name));
         return Progress.Done;

@@ -30,7 +30,7 @@ internal sealed class BrokenNodeRollback(ClusterScope scope, string name, Kubern
 
     private StepTimer NotReady => new(scope.Context, "NotReadySince");
 
-    private Progress Starting => Progress.NotYet($"The kubelet {version} of '{name}' is starting");
+    private Progress Starting => Progress.NotReady(name, $"The kubelet {version} of '{name}' is starting");
 
     public async Task<bool> AppliesAsync(bool isKubeletDue, bool isBack)
     {

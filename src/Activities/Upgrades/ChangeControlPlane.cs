@@ -41,7 +41,7 @@ public sealed class ChangeControlPlane : ClusterActivity, IPreviewed, IOnlyChang
 
         var holding = await scope.TakeLockAsync(scope.Run, $"changing the control plane to {build}");
         if (holding.Owner != scope.Run)
-            return Progress.NotYet($"Run '{holding.Owner}' holds the disruption lock, for {holding.Purpose}");
+            return holding.Wait();
 
         if (await new MasterChange(scope, next).WaitForDrainedAsync() is { } drained)
             return drained;
@@ -111,7 +111,7 @@ public sealed class ChangeControlPlane : ClusterActivity, IPreviewed, IOnlyChang
 
         var symptom = await new StartingParts(scope, node).OfMirrorsAsync(desired);
         if (symptom is not null)
-            return Progress.NotYet($"On '{master}', {symptom.Cause} with {build}");
+            return Progress.NotReady(master, $"On '{master}', {symptom.Cause} with {build}");
 
         return Progress.Done;
     }

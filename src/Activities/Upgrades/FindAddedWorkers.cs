@@ -22,7 +22,7 @@ public sealed class FindAddedWorkers : ClusterActivity, IPreviewed
     {
         var others = await scope.OtherRunsAsync();
         if (others.FirstOrDefault(run => MayAdd(run, scope)) is { } adding)
-            return Progress.NotYet($"Run '{adding.Id}' is adding workers");
+            return Progress.NotYet(new Cause.RunInTheWay(), $"Run '{adding.Id}' is adding workers");
 
         if (scope.FindUpgrade() is { Phase: UpgradePhase.Upgrading } upgrade)
             scope.Save(upgrade with { CoversNewMachines = true });

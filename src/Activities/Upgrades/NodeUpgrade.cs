@@ -85,13 +85,13 @@ internal sealed class NodeUpgrade(ClusterScope scope, INode node, NodeConfigurat
 
         var api = await scope.FindApiServerAsync();
         if (api is null)
-            return Progress.NotYet("No API server is ready");
+            return Progress.NotYet(new Cause.ApiUnavailable(), "No API server is ready");
 
         var registered = await api.NodeAsync(node.Name, scope.CancellationToken);
         var reported = registered?.KubeletVersion() ?? "nothing";
         if (registered is not null && registered.IsReady() && reported == version.ToString())
             return Progress.Done;
 
-        return Progress.NotYet($"The kubelet of '{node.Name}' reports {reported}, not yet {version} and Ready");
+        return Progress.NotReady(node.Name, $"The kubelet of '{node.Name}' reports {reported}, not yet {version} and Ready");
     }
 }

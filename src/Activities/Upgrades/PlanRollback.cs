@@ -35,7 +35,7 @@ public sealed class PlanRollback : ClusterActivity, IPreviewed
         if (report.VersionFaults.Count > 0)
             throw new ConfigurationException($"The rollback of cluster '{scope.Cluster}' to {rollback.Target}", report.VersionFaults);
         if (report.Obstacles.Count > 0)
-            return Progress.NotYet($"The rollback may not start: {string.Join(' ', report.Obstacles)}");
+            return Progress.NotYet(new Cause.ClusterUnhealthy(), $"The rollback may not start: {string.Join(' ', report.Obstacles)}");
         return Progress.Done;
     }
 

@@ -15,7 +15,7 @@ public static class UpgradeFindings
         KubernetesApi api, IEnumerable<KubernetesApi> all, int minor, CancellationToken cancellationToken) =>
         ReadAsync(api, all, minor, [], cancellationToken);
 
-    /// <summary>Leaves out the budgets, each as namespace/name, that an extra replica satisfies.</summary>
+    /// <summary>Leaves out the budgets, each as namespace/name, that a surge pod satisfies.</summary>
     internal static async Task<IReadOnlyList<string>> ReadAsync(
         KubernetesApi api,
         IEnumerable<KubernetesApi> all,

@@ -25,7 +25,7 @@ public sealed class UpgradePreflight : ClusterActivity, IPreviewed, ISafeguard
         if (report.Obstacles.Count > 0)
         {
             var obstacles = string.Join(' ', report.Obstacles);
-            return Progress.NotYet($"The upgrade may not start: {obstacles}");
+            return Progress.NotYet(new Cause.UpgradeBlocked(), $"The upgrade may not start: {obstacles}");
         }
 
         foreach (var warning in report.Warnings.Concat(report.Losses))

@@ -32,7 +32,7 @@ public sealed class UpgradeReview
     {
     }
 
-    /// <summary>Without a cloud, the forecast counts on no spare workers.</summary>
+    /// <summary>Without a cloud, the forecast counts on no surge nodes.</summary>
     public UpgradeReview(
         ClusterRegistry registry,
         ResourceLedger ledger,
@@ -108,7 +108,7 @@ public sealed class UpgradeReview
         }
     }
 
-    /// <summary>Returns the budgets, each as namespace/name, that extra replicas satisfy.</summary>
+    /// <summary>Returns the budgets, each as namespace/name, that surge pods satisfy.</summary>
     private async Task<HashSet<string>> ForecastAsync(
         ClusterPlan plan,
         IReadOnlyList<LedgerEntry> held,

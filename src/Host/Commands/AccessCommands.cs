@@ -167,5 +167,5 @@ internal static class RegistryCommands
     private static string Path(ParseResult parsed) => parsed.ClusterPath($"/registries/{Uri.EscapeDataString(parsed.GetValue(Registry)!)}");
 
     private static void Announce(ParseResult parsed, string verb) =>
-        Console.WriteLine($"Nodes {verb} the password with the next `masterplan bootstrap {parsed.GetValue(CommonOptions.Cluster)}`.");
+        Console.WriteLine($"Nodes {verb} the password with the next {Hints.Code("bootstrap", parsed.GetValue(CommonOptions.Cluster)!)}.");
 }

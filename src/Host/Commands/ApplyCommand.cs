@@ -107,7 +107,7 @@ internal sealed class ApplyCommand(HostClient host, ParseResult parsed, Cancella
         }
 
         if (!IsJson)
-            Console.WriteLine($"The plan is saved. Next: `masterplan apply {Cluster} --plan {target}`");
+            Console.WriteLine($"The plan is saved. Next: {Hints.Code("apply", Cluster, "--plan", $"{target}")}");
     }
 
     private async Task<int> ApplyAsync(ApplyPlanRequest request)

@@ -26,7 +26,7 @@ internal static class ApprovalsCommand
     public static void WriteOpen(IEnumerable<ApprovalLine> approvals)
     {
         foreach (var one in approvals)
-            Console.WriteLine(Printable.Line($"Approval needed: {one.Subject}. Details: `masterplan approvals show {one.Id}`"));
+            Console.WriteLine(Printable.Line($"Approval needed: {one.Subject}. Details: {Hints.Code("approvals", "show", one.Id)}"));
     }
 
     private static Command Deciding(string action, string description) =>
@@ -35,7 +35,7 @@ internal static class ApprovalsCommand
             var request = new DecisionRequest(parsed.GetValue(Reason));
             var approval = await host.PostAsync<ApprovalLine>($"{PathOf(parsed)}/{action}", request, cancellationToken);
             var outcome = approval.IsOpen ? approval.Outcome() : $"was {approval.Status}.";
-            var text = $"'{approval.Subject}' {outcome} Follow its run with: `masterplan runs show {approval.Run}`";
+            var text = $"'{approval.Subject}' {outcome} Follow its run with: {Hints.Code("runs", "show", approval.Run)}";
             parsed.Print(approval, Printable.Line(text));
         });
 
@@ -73,8 +73,8 @@ internal static class ApprovalsCommand
             .. one.Consequences.Select(consequence => $"  - {consequence}"),
             $"The approval for cluster '{one.Cluster}' {one.Outcome()}",
             one.IsOpen
-                ? $"Decide with: `masterplan approvals approve {one.Id}` or `masterplan approvals reject {one.Id}`"
-                : $"Its run: `masterplan runs show {one.Run}`",
+                ? $"Decide with: {Hints.Code("approvals", "approve", one.Id)} or {Hints.Code("approvals", "reject", one.Id)}"
+                : $"Its run: {Hints.Code("runs", "show", one.Run)}",
         ];
         if (one is { IsOpen: true, OnRejection.Length: > 0 })
             lines.Insert(lines.Count - 1, one.OnRejection);

@@ -103,16 +103,16 @@ internal static class BackupCommand
     {
         var records = fetched switch
         {
-            { IsNew: true } => $"The records and keys of cluster '{cluster}' are here.",
-            { IsUpdated: true } => $"The records and keys of cluster '{cluster}' are up to date now.",
-            _ => $"No newer records of cluster '{cluster}' were found.",
+            { IsNew: true } => $"The state and keys of cluster '{cluster}' are here.",
+            { IsUpdated: true } => $"The state and keys of cluster '{cluster}' are up to date now.",
+            _ => $"No newer state of cluster '{cluster}' was found.",
         };
         if (fetched.Backup.Length == 0)
-            return $"{records} Next: masterplan status {cluster}";
+            return $"{records} Next: {Hints.Line("status", cluster)}";
 
         return $"""
-            {records} Next: masterplan status {cluster}
-            Backup {fetched.Backup} is here. If the cluster is lost: masterplan restore {cluster} --backup {fetched.Backup}
+            {records} Next: {Hints.Line("status", cluster)}
+            Backup {fetched.Backup} is here. If the cluster is lost: {Hints.Line("restore", cluster, "--backup", fetched.Backup)}
             """;
     }
 
@@ -153,7 +153,7 @@ internal static class BackupCommand
     {
         if (backups.Count == 0)
         {
-            Console.WriteLine($"Cluster '{cluster}' has no backup yet; `masterplan backup {cluster}` takes one.");
+            Console.WriteLine($"Cluster '{cluster}' has no backup yet; {Hints.Code("backup", cluster)} takes one.");
             return;
         }
 

@@ -23,7 +23,7 @@ internal static class CertificatesCommand
     {
         if (held.Count == 0)
         {
-            Console.WriteLine($"No certificates were issued yet; `masterplan bootstrap {cluster}` issues them.");
+            Console.WriteLine($"No certificates were issued yet; {Hints.Code("bootstrap", cluster)} issues them.");
             return;
         }
 

@@ -11,7 +11,7 @@ internal static class ClusterStatusText
     {
         if (status.Health == HealthVerdict.Behind)
         {
-            Console.WriteLine(status.Conditions[0].Text);
+            Console.WriteLine(Hints.Show(status.Conditions[0].Hinted));
             return;
         }
 
@@ -31,12 +31,12 @@ internal static class ClusterStatusText
     public static string Describe(RunLine run)
     {
         var subject = Printable.Line($"{run.Workflow ?? run.Definition} {run.Id}");
-        var details = $"Details: `masterplan runs show {run.Id}`";
+        var details = $"Details: {Hints.Code("runs", "show", run.Id)}";
         return run switch
         {
             { Status: RunLine.Interrupted } =>
                 $"Interrupted: {subject}. No process is executing it. To continue, repeat the command that started it. {details}",
-            { IsPaused: true } => $"Paused: {subject}. Continue with: `masterplan runs resume {run.Id}`",
+            { IsPaused: true } => $"Paused: {subject}. Continue with: {Hints.Code("runs", "resume", run.Id)}",
             { Incidents: > 0 } => $"Suspended: {subject}, with {Plural.Of(run.Incidents, "open incident")}. {details}",
             { Status: RunLine.Suspended } => $"Suspended: {subject}. {details}",
             _ => $"Under way: {subject}. {details}",
@@ -57,11 +57,11 @@ internal static class ClusterStatusText
         if (status.CertificateDays is { } days)
             Console.WriteLine(CertificateLife.Advise(status.Cluster, days));
         if (status.Rotation is { } rotation)
-            Console.WriteLine($"Rotation: {rotation.Text}");
+            Console.WriteLine($"Rotation: {Hints.Show(new(rotation.TextParts))}");
         foreach (var client in status.Rotation?.OldCredentials ?? [])
             Console.WriteLine(Printable.Line($"  {client}"));
         if (status.Upgrade is { } upgrade)
-            Console.WriteLine($"Upgrade: {upgrade.Text}");
+            Console.WriteLine($"Upgrade: {Hints.Show(new(upgrade.TextParts))}");
         if (status.Patches is { } patches)
             Console.WriteLine(Printable.Line($"Patches: {patches.Text}"));
         ApprovalsCommand.WriteOpen(status.Approvals);
@@ -82,12 +82,11 @@ internal static class ClusterStatusText
         var described = CareConditions.Of(status)
             .Select(condition => condition.Key)
             .Except(["snapshots", "api-address"]);
-        foreach (var finding in status.Findings)
-            Console.WriteLine(Printable.Line($"Attention: {finding.Text}"));
-        foreach (var due in status.Conditions.Where(condition => condition.IsDue).ExceptBy(described, condition => condition.Key))
-            Console.WriteLine(Printable.Line($"Attention: {due.Text}"));
+        var due = status.Conditions.Where(condition => condition.IsDue).ExceptBy(described, condition => condition.Key);
+        foreach (var condition in status.Conditions.Where(condition => condition.IsFinding).Concat(due))
+            Console.WriteLine(Printable.Line($"Attention: {Hints.Show(condition.Hinted)}"));
         if (CareConditions.OfApply(status) is { } apply)
-            Console.WriteLine($"Attention: {apply.Text}");
+            Console.WriteLine($"Attention: {Hints.Show(apply.Hinted)}");
         foreach (var machine in status.UnknownMachines)
             Console.WriteLine($"Attention: {machine}");
         foreach (var gap in PathTexts.Gaps(status))
@@ -130,7 +129,7 @@ internal static class ClusterStatusText
     private static void WriteBackups(ClusterStatus status)
     {
         var backup = status.Backup;
-        var advice = backup.Last is null || backup.IsLate ? $" Take one with: ./masterplan backup {status.Cluster}" : "";
+        var advice = backup.Last is null || backup.IsLate ? $" Take one with: {Hints.Line("backup", status.Cluster)}" : "";
         Console.WriteLine($"Backups: {backup.Describe()}.{advice}");
         if (backup.DescribeCopyFailure() is { } failure)
             Console.WriteLine($"Attention: {failure}");
@@ -150,7 +149,7 @@ internal static class ClusterStatusText
         var roles = status.Nodes.Where(node => reboots.Nodes.Contains(node.Name)).Select(node => node.Role).ToHashSet();
         var windows = status.Maintenance.Where(window => roles.Contains(window.Role)).Select(Window);
         return $"Pending reboots: {Plural.Of(reboots.Nodes.Count, "node")}.{unknown} {string.Join(' ', windows)} "
-            + $"Reboot now with: ./masterplan maintenance {status.Cluster} --now";
+            + $"Reboot now with: {Hints.Line("maintenance", status.Cluster, "--now")}";
     }
 
     private static string Window(MaintenanceView window) => window.IsOpen
@@ -164,7 +163,7 @@ internal static class ClusterStatusText
         if (status.Runs.Any(active => active.MayUse(holding)))
             return held;
 
-        return $"{held} To release it, use `masterplan maintenance {status.Cluster} --unlock {run}`.";
+        return $"{held} To release it, use {Hints.Code("maintenance", status.Cluster, "--unlock", run)}.";
     }
 
     private static void WriteRuns(ClusterStatus status)

@@ -1,11 +1,11 @@
 using System.CommandLine.Parsing;
-using System.Text.RegularExpressions;
+using Masterplan.Activities.Steps;
 using Masterplan.Operations.Setup;
 
 namespace Masterplan.Host.Commands;
 
-/// <summary>Gives the commands in a message the name and the options with which this process was called.</summary>
-internal sealed partial class CommandHints(CalledName name, Lazy<ParseResult> call) : Hints
+/// <summary>Gives a proposed command the name and the options with which this process was called.</summary>
+internal sealed class CommandHints(CalledName name, Lazy<ParseResult> call) : Hints
 {
     private const string Data = "--data";
     private const string Server = "--server";
@@ -14,20 +14,17 @@ internal sealed partial class CommandHints(CalledName name, Lazy<ParseResult> ca
     /// <summary>Hints name these commands for somebody on the server's machine.</summary>
     private static readonly string[] OnTheServer = ["serve", "rehearsal", "keys"];
 
-    public override string Rewrite(string text) => MayBeIn(text) ? Hint().Replace(text, Rewrite) : text;
-
-    private string Rewrite(Match hint)
+    /// <summary>JSON and the texts of a server are read on other machines, so they get neither this path nor these options.</summary>
+    public override string LineOf(Hint hint)
     {
-        var arguments = hint.Groups["arguments"].Value;
-        var words = arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        if (CommandOf(words) is not { } command)
-            return hint.Groups["prose"].Success ? hint.Value : $"{name}{arguments}";
-        var options = Carried(command, words[0]).Where(option => !words.Contains(option.Name))
-            .Select(option => $" {option.Name} {CalledName.Quote(option.Value)}");
+        if (call.Value.CommandResult.Command.Name == "serve" || call.Value.GetResult(CommonOptions.Json) is { Implicit: false })
+            return hint.Line;
 
         // The words after -- belong to the command on a node.
-        var own = arguments.Split(" -- ")[0];
-        return $"{name}{own}{string.Concat(options)}{arguments[own.Length..]}";
+        var own = hint.Arguments.TakeWhile(word => word != "--").ToList();
+        var carried = CommandOf(own) is { } command ? Carried(command, own[0]) : [];
+        var options = carried.Where(option => !own.Contains(option.Name)).SelectMany(option => new[] { option.Name, option.Value });
+        return Hint.Join([.. name.Words, .. own, .. options, .. hint.Arguments.Skip(own.Count)]);
     }
 
     /// <summary>The options of this call without which the pasted command would work on other clusters.</summary>
@@ -46,7 +43,7 @@ internal sealed partial class CommandHints(CalledName name, Lazy<ParseResult> ca
             yield return (Cloud, cloud);
     }
 
-    private Command? CommandOf(string[] words)
+    private Command? CommandOf(List<string> words)
     {
         Command? found = null;
         foreach (var word in words)
@@ -73,11 +70,4 @@ internal sealed partial class CommandHints(CalledName name, Lazy<ParseResult> ca
     }
 
     private static bool Takes(Command command, string option) => command.Options.Any(known => known.Name == option);
-
-    /// <summary>A command ends at a backtick, a parenthesis, a pipe, a second space or the punctuation of its sentence.</summary>
-    [GeneratedRegex("""
-        ( (?<=^|[\s`(]) \./ | (?<=`) | (?<=[:|]\ |[$<]\() (?<prose>) )
-        masterplan (?<arguments> (\ [^\s`()|]* [^\s`()|.,;])+ )
-        """, RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture)]
-    private static partial Regex Hint();
 }

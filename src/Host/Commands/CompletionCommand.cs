@@ -27,7 +27,7 @@ internal static class CompletionCommand
           local place=$((COMP_POINT - ${#COMP_LINE} + ${#line}))
           COMPREPLY=($(compgen -W "$({{name.FromAnywhere()}} "[suggest:$place]" "$line" 2>/dev/null)" -- "${COMP_WORDS[COMP_CWORD]}"))
         }
-        complete -F _masterplan {{CalledName.Quote(name.Command)}}
+        complete -F _masterplan {{Hint.Quote(name.Command)}}
         """;
 
     private static string Zsh(CalledName name) => $$"""
@@ -35,7 +35,7 @@ internal static class CompletionCommand
           local line="${BUFFER#*"${words[1]}" }"
           compadd -- ${(f)"$({{name.FromAnywhere()}} "[suggest:${#line}]" "$line" 2>/dev/null)"}
         }
-        compdef _masterplan {{CalledName.Quote(name.Command)}}
+        compdef _masterplan {{Hint.Quote(name.Command)}}
         """;
 
     private static string Fish(CalledName name) => $"""
@@ -43,7 +43,7 @@ internal static class CompletionCommand
           set -l line (string join " " -- (commandline -opc)[2..] (commandline -ct))
           {name.FromAnywhere()} "[suggest:"(string length -- "$line")"]" "$line"
         end
-        complete -c {CalledName.Quote(name.Command)} -f -a '(_masterplan)'
+        complete -c {Hint.Quote(name.Command)} -f -a '(_masterplan)'
         """;
 
     public static IEnumerable<string> Clusters(ParseResult parsed) => Read(parsed, async host =>

@@ -58,7 +58,7 @@ internal static class DataCommands
             new { file = file.FullName, rows, runsUnderWay = header.RunsUnderWay, madeAt = header.MadeAt },
             $"{rows} rows of {header.MadeAt:u} are in "
                 + $"place; {(header.RunsUnderWay == 1 ? "1 run continues" : $"{header.RunsUnderWay} runs continue")} at the next start. "
-                + "Stop the original host first. `masterplan status` shows whether a cluster has changed since the export.");
+                + $"Stop the original host first. {Hints.Code("status")} shows whether a cluster has changed since the export.");
         return ExitCodes.Success;
     }
 

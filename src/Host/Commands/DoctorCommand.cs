@@ -29,7 +29,8 @@ internal static class DoctorCommand
     private static void Write(DoctorLine line)
     {
         Console.WriteLine(Printable.Line($"{line.Status,-8} {line.Check}: {line.Message}"));
-        if (line.Remedy is { } remedy)
+        var remedy = line.RemedyParts is null ? line.Remedy : Hints.Show(new(line.RemedyParts));
+        if (remedy is not null)
             Console.WriteLine(Printable.Line($"         {remedy}"));
     }
 }

@@ -132,7 +132,8 @@ internal sealed class HostClient : IAsyncDisposable
     public CommandException Away(string why, Exception inner) => Server is null
         ? new($"The process that works on the data folder does not answer: {why}. Repeat the command; it continues the run.",
             ExitCodes.Server, isTransient: true, inner)
-        : new($"The server {Server} cannot be reached: {why}. Check whether `masterplan serve` runs there. Runs continue there; the same "
+        : new($"The server {Server} cannot be reached: {why}. Check whether {Hints.Code("serve")} runs there. "
+            + "Runs continue there; the same "
             + "command finds them.", ExitCodes.Server, isTransient: true, inner);
 
     public async ValueTask DisposeAsync()
@@ -159,7 +160,7 @@ internal sealed class HostClient : IAsyncDisposable
         var key = Settings.ReadTrimmed(KeySetting);
         if (key is null)
             faults.Add(new(KeySetting, $"It is not set, nor {KeySetting}_FILE. An "
-                + "administrator of the server makes a key with `masterplan keys add NAME --role operator`."));
+                + $"administrator of the server makes a key with {Hints.Code("keys", "add", "NAME", "--role", "operator")}."));
         return faults.Count == 0 ? new(address!, key!) : throw new ConfigurationException("The server", faults);
     }
 
@@ -249,7 +250,7 @@ internal sealed class HostClient : IAsyncDisposable
             HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden when problem?["detail"] is not null =>
                 new CommandException(detail, ExitCodes.Server),
             HttpStatusCode.Unauthorized => new CommandException(
-                $"The server does not know the API key of {KeySetting}. `masterplan keys` lists those that it knows.", ExitCodes.Server),
+                $"The server does not know the API key of {KeySetting}. {Hints.Code("keys")} lists those that it knows.", ExitCodes.Server),
             HttpStatusCode.Forbidden => new CommandException($"The role of the API key is too low for this ({path}).", ExitCodes.Server),
             _ when problem?[Problems.ExitCode] is { } code =>
                 new CommandException(detail, code.GetValue<int>(), isTransient: response.StatusCode == HttpStatusCode.ServiceUnavailable)

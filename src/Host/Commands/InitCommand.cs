@@ -136,8 +136,8 @@ internal static class InitCommand
             Console.WriteLine("`init --closed-api` limits it to your networks.");
         ExplainNetwork(spec);
         Console.WriteLine($"Create the bucket '{spec.Bucket}' in {spec.BucketZone} before you build it on Exoscale.");
-        Console.WriteLine($"Next: ./masterplan doctor {spec.Name} --spec {file}");
-        Console.WriteLine($"Then: ./masterplan apply {spec.Name} --spec {file}");
+        Console.WriteLine($"Next: {Hints.Line("doctor", spec.Name, "--spec", $"{file}")}");
+        Console.WriteLine($"Then: {Hints.Line("apply", spec.Name, "--spec", $"{file}")}");
     }
 
     private static void ExplainNetwork(FirstSpec spec)

@@ -5,7 +5,7 @@ namespace Masterplan.Host.Commands;
 
 internal static class KeyRingCommand
 {
-    private const string CompleteCommand = "`masterplan key-ring rotate --complete`";
+    private static string CompleteCommand => Hints.Code("key-ring", "rotate", "--complete");
 
     /// <summary>Every stored backup is encrypted again.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromHours(2);
@@ -40,7 +40,7 @@ internal static class KeyRingCommand
 
         Print(parsed, status,
             "The key ring is replaced. Everybody must log in again, and saved plans are invalid.",
-            "The old key still opens earlier backups, which contain the clusters' keys. `masterplan rotate NAME` replaces those.");
+            $"The old key still opens earlier backups, which contain the clusters' keys. {Hints.Code("rotate", "NAME")} replaces those.");
         return ExitCodes.Success;
     }
 
@@ -58,7 +58,7 @@ internal static class KeyRingCommand
         if (status.NextKey is { } next)
         {
             yield return $"New:      {next}, not in use yet";
-            yield return "Keep the new recovery code of `masterplan key-ring code`, and copy the key ring to every host now. "
+            yield return $"Keep the new recovery code of {Hints.Code("key-ring", "code")}, and copy the key ring to every host now. "
                 + $"Then run {CompleteCommand}.";
         }
         else if (status.SecretsWithOldKey > 0)

@@ -66,7 +66,7 @@ internal static class KeysCommand
     {
         var keys = await host.GetAsync<IReadOnlyList<KeyLine>>("api/keys", token);
         if (keys.Count == 0)
-            Say("There are no keys. Add one with `masterplan keys add NAME`.");
+            Say($"There are no keys. Add one with {Hints.Code("keys", "add", "NAME")}.");
         foreach (var key in keys)
         {
             // Scripts read the name, the role and the workflow by their positions.

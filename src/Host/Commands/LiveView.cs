@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Runs;
 using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Authoring.State;
 using Spectre.Console;
@@ -32,6 +33,8 @@ internal sealed class LiveView(StepTracker steps, TimeSpan? expected, bool isVer
             AnsiConsole.MarkupLineInterpolated($"[grey]… and {Plural.Of(nodes.Count - MostNodesAtEnd, "more node")}[/]");
         foreach (var incident in summary.Incidents)
             WriteLabelled($"[red]incident at '{incident.DisplayName}'[/]", incident.Message);
+        foreach (var retry in RetriedStep.Describe(steps.Retried))
+            WriteLabelled($"[grey]retried[/]", retry);
         foreach (var warning in summary.Warnings)
             WriteLabelled($"[yellow]warning[/]", warning);
         var status = Markup.Escape(Printable.Line(summary.Status));
@@ -63,7 +66,7 @@ internal sealed class LiveView(StepTracker steps, TimeSpan? expected, bool isVer
             List<Text> own = [Line($"  {step.Node.PadRight(width)}  {step.Step}  {step.Elapsed(steps.Now)}{attempts}",
                 step.IsError ? Color.Yellow : Color.Default)];
             if (step.Message.Length > 0)
-                own.AddRange(Wrapped(Printable.Line(Hints.Apply(step.Message).ReplaceLineEndings(" ")), width + 4)
+                own.AddRange(Wrapped(Printable.Line(step.Message.ReplaceLineEndings(" ")), width + 4)
                     .Select(line => Line(line, Color.Grey)));
             if (lines.Count + own.Count > room)
                 break;

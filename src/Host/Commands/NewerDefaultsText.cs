@@ -1,4 +1,5 @@
 using Masterplan.Activities.Specs;
+using Masterplan.Operations.Setup;
 
 namespace Masterplan.Host.Commands;
 
@@ -13,9 +14,10 @@ internal static class NewerDefaultsText
 
     private static string Heading(string cluster, NewerDefault newer) => newer switch
     {
-        { IsAdoptable: true } => $"This release has newer defaults. To adopt them, run `masterplan bootstrap {cluster} --adopt-defaults`:",
+        { IsAdoptable: true } =>
+            $"This release has newer defaults. To adopt them, run {Hints.Code("bootstrap", cluster, "--adopt-defaults")}:",
         { Field: "kubernetes.version" } =>
-            $"New clusters get a newer Kubernetes. To upgrade, run `masterplan upgrade {cluster} --to {newer.Default}`:",
+            $"New clusters get a newer Kubernetes. To upgrade, run {Hints.Code("upgrade", cluster, "--to", newer.Default)}:",
         _ => "New clusters get other values for these fields. To change one, write it into the spec:",
     };
 }

@@ -44,7 +44,7 @@ internal static class NotificationsCommand
             Console.WriteLine($"The channel '{added.Name}' is added.");
             if (added.SigningKey is { } key)
                 Console.WriteLine($"Its signing key is shown this once: {key}");
-            Console.WriteLine($"Next: masterplan notifications test {added.Name}");
+            Console.WriteLine($"Next: {Hints.Line("notifications", "test", added.Name)}");
         });
     }
 
@@ -62,7 +62,7 @@ internal static class NotificationsCommand
         }
 
         if (tests.Count == 0)
-            throw new ConfigurationException("The test", "", "No channel exists. `masterplan notifications add` adds one.");
+            throw new ConfigurationException("The test", "", $"No channel exists. {Hints.Code("notifications", "add")} adds one.");
         return tests.TrueForAll(test => test.IsSent) ? ExitCodes.Success : ExitCodes.Failed;
     }
 
@@ -76,7 +76,7 @@ internal static class NotificationsCommand
     {
         if (view.Channels.Count == 0)
         {
-            Console.WriteLine("No channel exists, so nobody is notified. `masterplan notifications add` adds one.");
+            Console.WriteLine($"No channel exists, so nobody is notified. {Hints.Code("notifications", "add")} adds one.");
             return;
         }
 

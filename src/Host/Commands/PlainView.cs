@@ -1,5 +1,6 @@
 using Masterplan.Activities.Steps;
 using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Runs;
 using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Authoring.State;
 
@@ -32,6 +33,8 @@ internal sealed class PlainView(StepTracker steps, bool isVerbose = false) : Pro
     {
         foreach (var incident in summary.Incidents)
             Console.WriteLine($"incident at '{incident.DisplayName}': {incident.Message}");
+        foreach (var retry in RetriedStep.Describe(steps.Retried))
+            Console.WriteLine($"retried: {retry}");
         foreach (var warning in summary.Warnings)
             Console.WriteLine($"warning: {warning}");
         Console.WriteLine($"run {summary.Run} {summary.Status}{Effort(summary)}{CloudName.Suffix(summary.Cloud)}");

@@ -98,10 +98,11 @@ internal sealed class JsonView(StepTracker steps) : ProgressView
         incidents = summary.Incidents.Select(incident => new
         {
             incident.Id, step = incident.DisplayName, incident.Message,
-            remedy = RunRemedies.Of(incident, summary.FailedCluster ?? summary.Cluster),
+            remedy = RunRemedies.Of([incident], summary.FailedCluster ?? summary.Cluster).ToString(),
             remedies = RunRemedies.DataOf(incident, summary.FailedCluster ?? summary.Cluster, summary.Run),
-            incident.ActivityType, incident.Subject, cause = IncidentRemedy.CauseOf(incident),
+            incident.ActivityType, incident.Subject, cause = incident.ReadCause().Code,
         }),
+        retries = steps.Retried,
         warnings = summary.Warnings,
         report = summary.Report,
         next = summary.Next,

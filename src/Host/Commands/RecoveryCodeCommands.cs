@@ -35,7 +35,7 @@ internal static class RecoveryCodeCommands
         var added = RecoveryCode.Read(code, ring).FindAll(key => ring.Find(key.Id) is null);
         added.ForEach(folder.Add);
 
-        var text = $"The key ring '{folder.Path}' has the code's keys. Next: masterplan backup NAME --fetch BUCKET";
+        var text = $"The key ring '{folder.Path}' has the code's keys. Next: {Hints.Line("backup", "NAME", "--fetch", "BUCKET")}";
         parsed.Print([new { folder = folder.Path, added = added.Count }], () => Console.WriteLine(text));
         return Task.FromResult(ExitCodes.Success);
     }

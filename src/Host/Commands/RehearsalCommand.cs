@@ -52,7 +52,7 @@ internal static class RehearsalCommand
             var nodes = await RehearsalProcess.UpdateOperatingSystemAsync(await process.StartAsync(new RehearsalStart(), cancellationToken),
                 cancellationToken);
             return (new { nodes }, nodes.Count == 0 ? "No node is running." : $"These wait for a reboot "
-                + $"now: {string.Join(", ", nodes)}. `masterplan maintenance NAME --now` reboots them one at a time.");
+                + $"now: {string.Join(", ", nodes)}. {Hints.Code("maintenance", "NAME", "--now")} reboots them one at a time.");
         });
 
     /// <summary>The rehearsal's own process runs this command.</summary>

@@ -43,12 +43,12 @@ internal static class RunDetailText
         {
             if (detail.Open.All(incident => incident.Message != blocked))
                 Console.WriteLine(blocked);
-            Console.WriteLine(RunSummary.CancelAdvice(detail.Root ?? run.Id));
+            Console.WriteLine(RunSummary.CancelAdvice(Hints.Line("runs", "cancel", detail.Root ?? run.Id)));
         }
         else if (detail.Open.Any())
         {
-            var remedy = RunRemedies.Of(detail.Open, run.ClusterOf(detail.Open));
-            Console.WriteLine($"{remedy} {IncidentRemedy.Closing(detail.Open)} {run.Id}");
+            var remedy = Hints.Show(RunRemedies.Of(detail.Open, run.ClusterOf(detail.Open)));
+            Console.WriteLine($"{remedy} {IncidentRemedy.Closing(detail.Open, run.Id, Hints.Line)}");
         }
     }
 

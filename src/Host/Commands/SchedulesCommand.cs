@@ -35,7 +35,7 @@ internal static class SchedulesCommand
         {
             var schedule = await host.PostAsync<ScheduleLine>(PathOf(parsed, action), new { }, cancellationToken);
             var text = schedule.IsPaused
-                ? $"The schedule '{schedule.Title}' is paused. Resume it with: masterplan schedules resume {schedule.Id}"
+                ? $"The schedule '{schedule.Title}' is paused. Resume it with: {Hints.Line("schedules", "resume", schedule.Id)}"
                 : $"The schedule '{schedule.Title}' is active. Next run: {Next(schedule)}";
             parsed.Print(schedule, Printable.Line(text));
         });
@@ -115,7 +115,7 @@ internal static class SchedulesCommand
             Console.WriteLine(Printable.Line($"'{schedule.Id}' has started no run. {schedule.Problem}"));
         Console.WriteLine("Shipped schedules act on a cluster only when its spec says that work is due.");
         if (schedules.Any(schedule => !schedule.IsServed))
-            Console.WriteLine("Schedules start runs only while `masterplan serve` is running.");
+            Console.WriteLine($"Schedules start runs only while {Hints.Code("serve")} is running.");
     }
 
     private static string[] Row(ScheduleLine schedule) =>

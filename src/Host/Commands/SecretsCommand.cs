@@ -23,7 +23,7 @@ internal static class SecretsCommand
     private static async Task SetAsync(HostClient host, ParseResult parsed, CancellationToken cancellationToken)
     {
         await host.PostAsync(PathOf(parsed), new SecretRequest(ReadValue()), cancellationToken);
-        Console.WriteLine($"The next `masterplan bootstrap {parsed.GetValue(CommonOptions.Cluster)}` applies the secret.");
+        Console.WriteLine($"The next {Hints.Code("bootstrap", parsed.GetValue(CommonOptions.Cluster)!)} applies the secret.");
         Console.WriteLine("Your own workflows use it at once.");
     }
 

@@ -18,8 +18,6 @@ internal sealed class SelftestView(bool isJson, Uri? server)
     private readonly bool _isLive = !isJson && !Console.IsOutputRedirected && AnsiConsole.Profile.Capabilities.Ansi;
     private int _shown;
 
-    private string There => server is null ? "" : $" --server {server}";
-
     public static List<string> Describe(SelftestOffer offer)
     {
         var ending = offer.KeepsCluster
@@ -137,14 +135,14 @@ internal sealed class SelftestView(bool isJson, Uri? server)
 
     private static void WriteJson(object line) => Console.WriteLine(JsonSerializer.Serialize(line, Options));
 
-    private string LeftOf(SelftestReport report)
+    private static string LeftOf(SelftestReport report)
     {
         if (!report.MayCostMoney)
             return "Nothing of it is left in the account.";
         if (report.Stages.Single(stage => stage.Stage == Stages.Teardown).Status == StageResult.Passed)
             return $"Delete the remaining resources of '{report.Cluster}' in Exoscale's portal.";
 
-        var teardown = $"./masterplan teardown {report.Cluster} --delete-volumes{There}";
+        var teardown = Hints.Line("teardown", report.Cluster, "--delete-volumes");
         return $"The cluster still costs money. Delete it with: {teardown}";
     }
 

@@ -69,7 +69,7 @@ internal static class ServeCommand
             Console.WriteLine($"The calendar is ahead of the machine's clock ({HostClock.Setting}): it begins at {clock.GetUtcNow():u}.");
         var address = new Uri(urls).Port == 0 ? host.Address.GetLeftPart(UriPartial.Authority) : urls;
         Console.WriteLine(
-            $"Working the queue of '{folder.Root}' on {await cloud.Endpoint}; clusters and Studio at {address}. Stop with Ctrl-C.");
+            $"Executing the runs of '{folder.Root}' on {await cloud.Endpoint}; clusters and Studio at {address}. Stop with Ctrl-C.");
         Console.WriteLine($"Console: {address}");
         await host.WaitForShutdownAsync(cancellationToken);
         return ExitCodes.Success;

@@ -170,11 +170,11 @@ internal static class SimulateCommand
 
     private static string Replay(ParseResult parsed, int seed)
     {
-        var command = "masterplan simulate";
+        var command = Hints.Line("simulate");
         if (parsed.GetValue(Spec) is { } file)
-            command += $" --spec {CalledName.Quote(file.ToString())}";
+            command += $" --spec {Hint.Quote(file.ToString())}";
         if (parsed.GetValue(Workflows) is { } folder)
-            command += $" --workflows {CalledName.Quote(folder.ToString())}";
+            command += $" --workflows {Hint.Quote(folder.ToString())}";
         return $"{command} --seed {seed} --days {parsed.GetValue(Days)}";
     }
 

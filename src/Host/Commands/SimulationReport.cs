@@ -91,7 +91,7 @@ internal sealed class SimulationReport(ParseResult parsed, int days, Func<int, s
         string[] lines =
         [
             "",
-            $"Broken promise: {violation.Promise.Text}",
+            $"Broken invariant: {violation.Promise.Text}",
             "",
             $"{Heading(whole, shrunk)} (times in UTC):",
             .. story.Select(line => $"  {line}"),
@@ -181,8 +181,8 @@ internal sealed class SimulationReport(ParseResult parsed, int days, Func<int, s
     private static string Verdict(Outcome outcome, bool shrinks)
     {
         if (outcome.Violation is not { } violation)
-            return "all promises hold.";
-        var verdict = $"a promise is broken on day {outcome.History.DayOf(violation.Time)}.";
+            return "all invariants hold.";
+        var verdict = $"an invariant is broken on day {outcome.History.DayOf(violation.Time)}.";
         return shrinks ? $"{verdict} Shrinking…" : verdict;
     }
 

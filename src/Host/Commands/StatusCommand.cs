@@ -43,7 +43,7 @@ internal static class StatusCommand
         if (isJson)
             Console.WriteLine(JsonSerializer.Serialize(listed, JsonSerializerOptions.Web));
         else if (clusters.Count == 0)
-            Console.WriteLine("No clusters yet. `masterplan bootstrap NAME` builds one.");
+            Console.WriteLine($"No clusters yet. {Hints.Code("bootstrap", "NAME")} builds one.");
         else
             Write(clusters);
         if (!isJson || clusters.Count == 0)
@@ -63,7 +63,7 @@ internal static class StatusCommand
             return;
 
         if (await CloudConnector.FindAsync(parsed.Folder(), cancellationToken) is null)
-            Console.Error.WriteLine("masterplan: The rehearsal is stopped. `masterplan rehearsal start` starts its machines again.");
+            Console.Error.WriteLine($"masterplan: The rehearsal is stopped. {Hints.Code("rehearsal", "start")} starts its machines again.");
     }
 
     private static void Write(IReadOnlyList<ClusterLine> clusters)

@@ -36,6 +36,19 @@ internal sealed class StepTracker(Func<string, string> nodeOf, string run, TimeP
         }
     }
 
+    /// <summary>The steps that have succeeded after failed attempts.</summary>
+    public IReadOnlyList<RetriedStep> Retried
+    {
+        get
+        {
+            lock (_lock)
+            {
+                var steps = _steps.Values.Where(step => step is { Status: "done", LastError: not null }).OrderBy(step => step.StartedAt);
+                return [.. steps.Select(step => new RetriedStep(step.Step, step.Node, step.Attempts, step.LastError!))];
+            }
+        }
+    }
+
     public int Done
     {
         get
@@ -103,6 +116,7 @@ internal sealed class StepTracker(Func<string, string> nodeOf, string run, TimeP
             default:
                 step.Status = "waiting";
                 step.IsError = Read(happened, "Error") is { Length: > 0 };
+                step.LastError = Read(happened, "Error") ?? step.LastError;
                 step.NeedsCommand = Read(happened, Progress.NeedsCommandKey) is not null;
                 step.Message = Read(happened, "Error") ?? Read(happened, "Waiting") ?? step.Message;
                 break;
@@ -129,6 +143,8 @@ internal sealed class StepState
     public string Message { get; set; } = "";
 
     public bool IsError { get; set; }
+
+    public string? LastError { get; set; }
 
     public bool NeedsCommand { get; set; }
 

@@ -1,6 +1,7 @@
 using System.CommandLine.Parsing;
 using Masterplan.Activities.Specs;
 using Masterplan.Host.Commands.Help;
+using Masterplan.Operations.Setup;
 
 namespace Masterplan.Host.Commands;
 
@@ -22,7 +23,9 @@ internal static class Suggestions
     public static IReadOnlyList<string> Refusal(ParseResult parsed)
     {
         var path = CommandExamples.PathOf(parsed.CommandResult.Command);
-        var hint = path.Length == 0 ? "`masterplan --help` lists the commands." : $"`masterplan help {path}` shows options and examples.";
+        var hint = path.Length == 0
+            ? $"{Hints.Code("--help")} lists the commands."
+            : $"{Hints.Code(["help", .. path.Split(' ')])} shows options and examples.";
         if (UnknownCommand(parsed) is { } unknown)
             return [$"masterplan: {unknown}", hint];
 

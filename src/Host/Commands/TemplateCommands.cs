@@ -35,7 +35,7 @@ internal static class TemplateCommands
         parsed.Print(lines, () =>
         {
             Output.PrintTable(["TEMPLATE", "NAME"], lines.Select(line => new[] { line.Template, line.Name }));
-            Console.WriteLine("Write one to a folder with: masterplan workflows new TEMPLATE FOLDER");
+            Console.WriteLine($"Write one to a folder with: {Hints.Line("workflows", "new", "TEMPLATE", "FOLDER")}");
         });
         return Task.FromResult(ExitCodes.Success);
     }
@@ -65,7 +65,7 @@ internal static class TemplateCommands
         parsed.Print([new WrittenTemplate(template.Template, [.. files.Keys])], () =>
         {
             Console.WriteLine($"Wrote {string.Join(" and ", files.Keys)}.");
-            Console.WriteLine($"Publish it with: masterplan workflows apply {folder}");
+            Console.WriteLine($"Publish it with: {Hints.Line("workflows", "apply", $"{folder}")}");
         });
         return ExitCodes.Success;
     }

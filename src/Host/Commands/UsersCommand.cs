@@ -90,7 +90,7 @@ internal static class UsersCommand
         foreach (var key in held.Keys.ExceptBy(left.Keys.Select(key => key.Name), key => key.Name))
             Say($"Their API key '{key.Name}' ({key.Role}) was revoked.");
         foreach (var key in left.Keys.Where(key => !key.IsExpired))
-            Say($"Their API key '{key.Name}' ({key.Role}) still works. `masterplan keys remove {CalledName.Quote(key.Name)}` revokes it.");
+            Say($"Their API key '{key.Name}' ({key.Role}) still works. {Hints.Code("keys", "remove", key.Name)} revokes it.");
         foreach (var warning in held.Warnings())
             Say(warning);
     }
@@ -102,7 +102,7 @@ internal static class UsersCommand
     {
         var users = await host.GetAsync<IReadOnlyList<UserLine>>("api/users", token);
         if (users.Count == 0)
-            Say("There are no users. Add one with `masterplan users add NAME`.");
+            Say($"There are no users. Add one with {Hints.Code("users", "add", "NAME")}.");
         foreach (var user in users)
             Console.WriteLine($"{user.Name}  {user.Role}  {string.Join(", ", user.Clusters ?? [])}".TrimEnd());
     }
@@ -111,7 +111,7 @@ internal static class UsersCommand
     {
         var groups = await host.GetAsync<IReadOnlyList<LimitedGroup>>("api/groups", token);
         if (groups.Count == 0)
-            Say("No group is limited. Limit one with `masterplan groups limit NAME --cluster CLUSTER`.");
+            Say($"No group is limited. Limit one with {Hints.Code("groups", "limit", "NAME", "--cluster", "CLUSTER")}.");
         parsed.Print(groups, () =>
         {
             foreach (var group in groups)

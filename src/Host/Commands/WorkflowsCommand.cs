@@ -50,8 +50,8 @@ internal static class WorkflowsCommand
     {
         foreach (var workflow in workflows)
         {
-            writer.WriteLine($"{WorkflowLine.Notice(workflow)} Compare and choose: masterplan workflows diff {workflow}");
-            writer.WriteLine($"To combine both, unless they conflict: masterplan workflows merge {workflow}");
+            writer.WriteLine($"{WorkflowLine.Notice(workflow)} Compare and choose: {Hints.Line("workflows", "diff", workflow)}");
+            writer.WriteLine($"To combine both, unless they conflict: {Hints.Line("workflows", "merge", workflow)}");
         }
     }
 
@@ -111,10 +111,10 @@ internal static class WorkflowsCommand
         if (difference.HasConflictingEdits)
             Console.WriteLine(WorkflowDifference.AboutConflicts);
         if (difference.CanMerge)
-            Console.WriteLine($"Nothing conflicts. To publish the merged version: masterplan workflows merge {line.Workflow}");
-        Console.WriteLine($"To use the shipped version: masterplan workflows take {line.Workflow}");
+            Console.WriteLine($"Nothing conflicts. To publish the merged version: {Hints.Line("workflows", "merge", line.Workflow)}");
+        Console.WriteLine($"To use the shipped version: {Hints.Line("workflows", "take", line.Workflow)}");
         if (line.IsOffered)
-            Console.WriteLine($"To keep yours: masterplan workflows keep {line.Workflow}");
+            Console.WriteLine($"To keep yours: {Hints.Line("workflows", "keep", line.Workflow)}");
     }
 
     private static void Write(PartDifference part)

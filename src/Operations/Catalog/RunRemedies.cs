@@ -1,6 +1,7 @@
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Steps;
 using Masterplan.Operations.Runs.Incidents;
 using Masterplan.Runtime.Authoring.State;
 
@@ -12,36 +13,36 @@ internal static class RunRemedies
     /// <summary>With these options, a command starts no run.</summary>
     private static readonly string[] WithoutRun = ["--unlock", "--fetch"];
 
-    public static string Of(IEnumerable<Incident> incidents, string? cluster) =>
-        string.Join(' ', incidents.Select(incident => Of(incident, cluster)).Distinct());
-
-    public static string Of(Incident incident, string? cluster)
+    /// <summary>Many nodes may fail for the same cause, and the advice for the first one shows the way.</summary>
+    public static HintedText Of(IEnumerable<Incident> incidents, string? cluster)
     {
-        var text = IncidentRemedy.Of(incident, cluster, IsOfApply(incident));
-        var blocked =
-            from remedy in IncidentRemedy.DataOf(incident, cluster, incident.RootInstanceId, IsOfApply(incident))
-            where IsBlocked(remedy, incident.RootWorkflow)
-            where text.Contains($"`masterplan {remedy.Commands[0][0]} ", StringComparison.Ordinal)
-            select $"`{remedy.Commands[0][0]}`";
-        var commands = string.Join(" or ", blocked.Distinct());
-        return commands.Length == 0 ? text : $"{text} Cancel this run before you use {commands}.";
+        var texts = incidents
+            .DistinctBy(incident => (incident.ReadCause().Code, incident.ReadCause().Detail))
+            .Select(incident => AdviceOf(incident, cluster, incident.RootInstanceId).Text);
+        return HintedText.Join(" ", texts.DistinctBy(text => $"{text}"));
     }
 
-    public static IReadOnlyList<Remedy> DataOf(Incident incident, string? cluster, string run)
+    public static IReadOnlyList<Remedy> DataOf(Incident incident, string? cluster, string run) =>
+        [.. AdviceOf(incident, cluster, run).Remedies];
+
+    private static Advice AdviceOf(Incident incident, string? cluster, string run)
     {
-        var remedies = IncidentRemedy.DataOf(incident, cluster, run, IsOfApply(incident));
-        return [.. remedies.Select(remedy => AfterCancel(remedy, incident.RootWorkflow, run))];
+        var advice = IncidentRemedy.Of(incident, cluster, run);
+        return advice with { Ways = [.. advice.Ways.Select(AfterCancel)] };
+
+        // A cancelled run cannot be retried, so the commands after the first one are left out.
+        Way AfterCancel(Way way)
+        {
+            if (way is not Way.Run commands || !IsBlocked(commands.Commands[0].Arguments, incident.RootWorkflow))
+                return way;
+
+            return commands with { Commands = [IncidentRemedy.CancelOf([incident], run), commands.Commands[0]] };
+        }
     }
 
-    /// <summary>A cancelled run cannot be retried, so the commands after the first one are left out.</summary>
-    public static Remedy AfterCancel(Remedy remedy, string? suspended, string run) =>
-        IsBlocked(remedy, suspended) ? remedy with { Commands = [["runs", "cancel", run], remedy.Commands[0]] } : remedy;
-
-    private static bool IsOfApply(Incident incident) => ClusterWorkflows.Does(incident.RootWorkflow ?? "", Duties.ApplySpec);
-
-    private static bool IsBlocked(Remedy remedy, string? suspended)
+    private static bool IsBlocked(IReadOnlyList<string> command, string? suspended)
     {
-        if (suspended is null || remedy.Commands is not [var command, ..] || command.Any(WithoutRun.Contains))
+        if (suspended is null || command.Any(WithoutRun.Contains))
             return false;
         if (Operation.All.FirstOrDefault(one => one.Command == command[0]) is not { } advised)
             return false;

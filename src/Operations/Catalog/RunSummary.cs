@@ -1,6 +1,7 @@
 using Masterplan.Activities.Drills;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Steps;
 using Masterplan.Operations.Runs.Incidents;
 using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Authoring.State;
@@ -76,7 +77,7 @@ internal sealed record RunSummary(
         null => "",
         WebhookState.Notified => "The webhook was notified.",
         _ => "The webhook has not answered yet. "
-            + "`./masterplan serve`, or the next command that executes runs of this data folder, "
+            + $"{Hints.Code("serve")}, or the next command that executes runs of this data folder, "
             + "notifies it.",
     };
 
@@ -90,27 +91,23 @@ internal sealed record RunSummary(
     [JsonIgnore]
     public bool IsSuccess => Status == "succeeded";
 
-    /// <summary>The option that a hinted command needs to reach the same server.</summary>
-    [JsonIgnore]
-    public string There => Server is null ? "" : $" --server {Server}";
-
     /// <summary>For a run on several clusters: the one that its open incidents concern.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? FailedCluster { get; init; }
 
     [JsonIgnore]
     public string SeeWarnings =>
-        $"The warnings name what is left. Next: ./masterplan status {Cluster}{There}";
+        $"The warnings name what is left. Next: {Line("status", Cluster)}";
 
     /// <summary>A run for all clusters has no name to put into the operation's hints.</summary>
     private string? OfOperation => Cluster.Length == 0 ? null : Operation.Find(Definition)?.ClosingText(this);
 
-    /// <summary>
-    /// With an empty path, kubectl would use the user's default cluster. With a missing file, it fails.
-    /// </summary>
-    private string Kubectl =>
-        $"kubectl --kubeconfig \"$(./masterplan kubeconfig {Cluster} --path{There} || echo no-kubeconfig)\" "
-        + "get nodes";
+    /// <summary>With an empty path, kubectl would use the user's default cluster. With a missing file, it fails.</summary>
+    private string Kubectl => $"kubectl --kubeconfig \"$({Line("kubeconfig", Cluster, "--path")} || echo no-kubeconfig)\" get nodes";
+
+    private string Remedies => RunRemedies.Of(Incidents, FailedCluster ?? Cluster).ToString(LineOf);
+
+    private string RemediesAndNext => $"{Remedies} {IncidentRemedy.Closing(Incidents, Run, LineOf)}";
 
     private string Alternatives => IncidentRemedy.MaySkip(Incidents) ? "skip the step or cancel the run" : "cancel the run";
 
@@ -118,10 +115,8 @@ internal sealed record RunSummary(
         !IncidentRemedy.NeedsCancel(Incidents) && !IncidentRemedy.NeedsLatest(Incidents)
         && IncidentRemedy.WrongInputs(Incidents).Count == 0;
 
-    private string NextCommand =>
-        Definition is WorkflowIds.Bootstrap or WorkflowIds.Apply
-            ? Kubectl
-            : $"./masterplan status {Cluster}{There}";
+    /// <summary>An apply often runs in a pipeline, whose key may not read a kubeconfig.</summary>
+    private string NextCommand => Definition == WorkflowIds.Bootstrap ? Kubectl : Line("status", Cluster);
 
     [JsonIgnore]
     public string Next => OfOperation ?? Status switch
@@ -129,37 +124,40 @@ internal sealed record RunSummary(
         "succeeded" when Definition == WorkflowIds.Webhook => "The webhook was notified.",
         "succeeded" when IsIdle =>
             "It checked all clusters, and none needed a run. "
-            + $"See its steps with: ./masterplan runs show {Run}{There}",
+            + $"See its steps with: {Line("runs", "show", Run)}",
         "succeeded" when HandledFailure is not null =>
-            $"The run has succeeded after a failure. See what happened with: ./masterplan runs show {Run}{There}",
+            $"The run has succeeded after a failure. See what happened with: {Line("runs", "show", Run)}",
         "succeeded" when Cluster.Length == 0 || Operation.Find(Definition) is null =>
-            $"See what it did with: ./masterplan runs show {Run}{There}",
+            $"See what it did with: {Line("runs", "show", Run)}",
         "succeeded" when Changes == 0 => $"Nothing had to change. Next: {NextCommand}",
         "succeeded" when Version is not null => $"The cluster runs {Version}. Next: {NextCommand}",
         "succeeded" => $"Next: {NextCommand}",
-        "suspended" when Blocked is not null => $"{CancelAdvice(Run)}{There}",
+        "suspended" when Blocked is not null => CancelAdvice(Line("runs", "cancel", Run)),
         "suspended" when Incidents.Count == 0 =>
-            $"The run is paused. Continue with: ./masterplan runs resume {Run}{There}",
+            $"The run is paused. Continue with: {Line("runs", "resume", Run)}",
         "suspended" when IsCleaningUp =>
-            $"The run ends after its clean-up, or without it after `./masterplan runs cancel --force {Run}{There}`. "
-            + $"{RunRemedies.Of(Incidents, FailedCluster ?? Cluster)} {IncidentRemedy.Closing(Incidents)} {Run}{There}",
-        "suspended" when !IsPlainRetry =>
-            $"{RunRemedies.Of(Incidents, FailedCluster ?? Cluster)} {IncidentRemedy.Closing(Incidents)} {Run}{There}",
+            $"The run ends after its clean-up, or without it after `{Line("runs", "cancel", "--force", Run)}`. "
+            + RemediesAndNext,
+        "suspended" when !IsPlainRetry => RemediesAndNext,
         "suspended" =>
-            $"{RunRemedies.Of(Incidents, FailedCluster ?? Cluster)} You can also {Alternatives}; "
-            + $"`./masterplan runs show {Run}{There}` has the details. "
-            + $"Once the cause is gone: ./masterplan runs retry {Run}{There}",
+            $"{Remedies} You can also {Alternatives}; "
+            + $"`{Line("runs", "show", Run)}` has the details. "
+            + $"Once the cause is gone: {Line("runs", "retry", Run)}",
         "failed" when Missed is not null =>
             $"{Missed} If it was changed in Studio, open it there, "
             + "choose \"Back to the shipped version\", and repeat the command.",
         "failed" when Problem is not null =>
-            $"{Problem} See what happened with: ./masterplan runs show {Run}{There}",
+            $"{Problem} See what happened with: {Line("runs", "show", Run)}",
         "cancelled" =>
             "The run was cancelled, and its locks were released. The same command starts a new run.",
-        _ => $"See what happened with: ./masterplan runs show {Run}{There}",
+        _ => $"See what happened with: {Line("runs", "show", Run)}",
     };
 
-    public static string CancelAdvice(string run) =>
-        "Cancel the run, which releases its locks and cordons, and start it again: "
-        + $"./masterplan runs cancel {run}";
+    public static string CancelAdvice(string command) =>
+        $"Cancel the run, which releases its locks and cordons, and start it again: {command}";
+
+    /// <summary>A command to paste, which reaches the same server.</summary>
+    public string Line(params IReadOnlyList<string> arguments) => LineOf(new(arguments));
+
+    private string LineOf(Hint hint) => Hints.Line(Server is null ? hint.Arguments : [.. hint.Arguments, "--server", $"{Server}"]);
 }

@@ -2,6 +2,7 @@ using Masterplan.Activities.Frames;
 using Masterplan.Activities.Runbooks;
 using Masterplan.Activities.Steps;
 using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Runs.Incidents;
 using Masterplan.Runtime.Activities;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Authoring;
@@ -128,12 +129,12 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
 
     public static bool IsSkipped(ActivityExecutionRecord execution) => JournalOf(execution)?[DurableActivity.SkippedKey] is not null;
 
-    public static bool IsTimeLimit(Incident incident) => incident.ExceptionType == typeof(RunTimedOutException).FullName;
+    public static bool IsTimeLimit(Incident incident) => incident.IsOf<RunTimedOutException>();
 
     public static string Shortened(string text) => text.Length > MostOutput ? $"{text[..MostOutput]}…" : text;
 
     private bool IsOwnVerdict(Incident incident) =>
-        incident.InstanceId == Run.Id && incident.ExceptionType == typeof(RunFailedException).FullName;
+        incident.InstanceId == Run.Id && incident.IsOf<RunFailedException>();
 
     private static JsonObject? JournalOf(ActivityExecutionRecord execution) =>
         execution.Payload is null ? null : JsonNode.Parse(execution.Payload) as JsonObject;

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Runbooks;
 using Masterplan.Activities.Upgrades;
+using Masterplan.Operations.Runs.Incidents;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Runs;
@@ -49,7 +50,7 @@ internal static class StartedOperations
         var first = $"{instance}/{execution}";
         var later = incidents
             .Where(incident => incident.ActivityInstanceId == execution)
-            .Where(incident => incident.ExceptionType == typeof(UnhandledOutcomeException).FullName)
+            .Where(incident => incident.IsOf<UnhandledOutcomeException>())
             .Select(incident => $"{first}/{incident.Id}");
         return [first, .. later];
     }

@@ -106,7 +106,7 @@ internal sealed class BrokerAddress
     private static string FaultOf(X509Chain? chain) =>
         chain?.ChainStatus.Any(status => status.Status.HasFlag(X509ChainStatusFlags.NotTimeValid)) == true
             ? "it has expired, or is not valid yet"
-            : "its authority is unknown. Name the authority's file with ?cacertfile=PATH";
+            : "its CA is unknown. Name the CA's file with ?cacertfile=PATH";
 
     private static X509Certificate2Collection ReadAuthorities(string file)
     {

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Operations.Setup;
 
 /// <summary>The words with which a shell starts this program: its name or path, or <c>dotnet</c> and its library.</summary>
@@ -14,17 +16,10 @@ internal sealed record CalledName(params IReadOnlyList<string> Words)
     /// <summary>The name that shells look completions up by.</summary>
     public string Command => Words is [var only] ? Path.GetFileName(only) : "masterplan";
 
-    /// <summary>For sh, bash, zsh and fish. A word that needs no quotes gets none.</summary>
-    public static string Quote(string word)
-    {
-        var isPlain = word.Length > 0 && word.All(letter => char.IsLetterOrDigit(letter) || "_-./:@+,".Contains(letter));
-        return isPlain ? word : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
-    }
-
     /// <summary>The same program from any working directory.</summary>
     public CalledName FromAnywhere() => new([.. Words.Select(word => word.Contains('/') ? Path.GetFullPath(word) : word)]);
 
-    public override string ToString() => string.Join(' ', Words.Select(Quote));
+    public override string ToString() => Hint.Join(Words);
 
     private static CalledName OfThisProcess()
     {

@@ -1,15 +1,21 @@
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Operations.Setup;
 
-/// <summary>Makes the commands in a message ready to paste. Messages say <c>`masterplan status`</c> or <c>Next: masterplan status</c>,
-/// because they are stored and sent to other machines. Only the process that shows one knows how it was called.</summary>
+/// <summary>Shows a proposed command ready to paste. Only the process that prints one knows how it was called.</summary>
 internal abstract class Hints
 {
-    /// <summary>Null where the host is part of another program, which prints messages as they are.</summary>
+    /// <summary>Null where the host is part of another program.</summary>
     public static Hints? Current { get; set; }
 
-    public static string Apply(string text) => Current?.Rewrite(text) ?? text;
+    public static string Line(Hint hint) => Current?.LineOf(hint) ?? hint.Line;
 
-    public static bool MayBeIn(string text) => text.Contains("masterplan ", StringComparison.Ordinal);
+    public static string Line(params IReadOnlyList<string> arguments) => Line(new Hint(arguments));
 
-    public abstract string Rewrite(string text);
+    /// <summary>For the middle of a sentence.</summary>
+    public static string Code(params IReadOnlyList<string> arguments) => $"`{Line(arguments)}`";
+
+    public static string Show(HintedText text) => text.ToString(Line);
+
+    public abstract string LineOf(Hint hint);
 }

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Operations.Setup;
 
 /// <summary>
@@ -5,7 +7,7 @@ namespace Masterplan.Operations.Setup;
 /// </summary>
 internal static class Printable
 {
-    public static bool IsPlain(string text) => !text.Any(IsControl);
+    public static bool IsPlain(string text) => !text.Any(Hint.IsControl);
 
     /// <summary>For a cell of a table, a label or a line of the log.</summary>
     public static string Line(string text) => Escape(text, kept: "");
@@ -27,14 +29,10 @@ internal static class Printable
             return text;
         var escaped = new StringBuilder(text.Length);
         foreach (var character in text)
-            if (IsControl(character) && !kept.Contains(character))
+            if (Hint.IsControl(character) && !kept.Contains(character))
                 escaped.Append($"\\u{(int)character:x4}");
             else
                 escaped.Append(character);
         return escaped.ToString();
     }
-
-    /// <summary>C0, DEL and C1; then the separators of lines, and the marks that change the direction of text.</summary>
-    private static bool IsControl(char character) => char.IsControl(character)
-        || character is '\u061c' or '\u200e' or '\u200f' or (>= '\u2028' and <= '\u202e') or (>= '\u2066' and <= '\u2069');
 }

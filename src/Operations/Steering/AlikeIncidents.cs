@@ -11,17 +11,20 @@ internal static partial class AlikeIncidents
 {
     public static IEnumerable<string> RunsLike(string run, IReadOnlyCollection<Incident> open)
     {
-        var causes = open.Where(incident => incident.RootInstanceId == run).Select(Cause).ToHashSet();
-        return open.Where(incident => causes.Contains(Cause(incident))).Select(incident => incident.RootInstanceId).Distinct();
+        var causes = open.Where(incident => incident.RootInstanceId == run).Select(KindOf).ToHashSet();
+        return open.Where(incident => causes.Contains(KindOf(incident))).Select(incident => incident.RootInstanceId).Distinct();
     }
 
-    private static (string Step, string Cause) Cause(Incident incident)
+    private static (string Step, string Cause) KindOf(Incident incident)
     {
-        var cause = IncidentRemedy.CauseOf(incident);
-        if (cause != Causes.Other)
-            return (incident.ActivityType, cause);
+        var cause = incident.ReadCause();
+        var isExact = cause is Cause.OfNode and not Cause.NodeNotReady
+            or Cause.CloudCredentials or Cause.CloudUnavailable or Cause.EtcdFull or Cause.KeysNotCopied
+            or Cause.MasterAway or Cause.MissedStage or Cause.NotDrained;
+        if (isExact)
+            return (incident.ActivityType, cause.Code);
 
-        // Users' steps and other programs give only a message. Its names, numbers and logs differ by node.
+        // For the other causes, only the message has the details. Its names, numbers and logs differ by node.
         var message = incident.Message.Split(ErrorLines.Heading)[0].TrimEnd('.', ' ');
         return (incident.ActivityType, Details().Replace(message, ""));
     }

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Runbooks;
 using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Authoring;
 
@@ -9,7 +10,7 @@ namespace Masterplan.Operations.Workflows;
 /// <summary>Mistakes in the general steps that a run would find late, or never. They prevent publishing.</summary>
 internal sealed partial class RunbookChecks(JsonObject document, JsonObject step, ActivityDescriptor kind)
 {
-    public static bool Covers(Type activity) => activity.Namespace == typeof(ForEachNode).Namespace;
+    public static bool Covers(Type activity) => activity.IsDefined(typeof(GeneralStepAttribute), inherit: true);
 
     public static IEnumerable<(JsonObject Step, string Reason)> Of(
         JsonObject document, IReadOnlyDictionary<string, ActivityDescriptor> kinds)

@@ -114,7 +114,10 @@ public sealed partial class ActivityExecutionContext
         };
         return value ?? throw NoValue($"The {reference.Source} '{reference.Name}' has no value in this run.");
 
-        static FaultException NoValue(string message) => new(FaultException.NoValue, "Expression", "Reference", message);
+        FaultException NoValue(string message) => new(FaultException.NoValue, "Expression", "Reference", message)
+        {
+            Input = reference.Source == "input" ? reference.Name : null,
+        };
     }
 
     internal object? Get(Variable variable) =>

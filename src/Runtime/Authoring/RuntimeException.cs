@@ -34,6 +34,9 @@ public sealed class FaultException(string code, string category, string faultTyp
 
     public string Code { get; } = code;
 
+    /// <summary>The input of the run that has no value. Null for any other fault.</summary>
+    public string? Input { get; init; }
+
     /// <summary>The step is not the cause, so its path for failure is not taken.</summary>
     internal bool IsOfRuntime { get; } = category is "Runtime" or "Flowchart";
 }

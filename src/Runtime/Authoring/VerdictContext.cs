@@ -8,7 +8,7 @@ public static class VerdictContext
 {
     public static VerdictHandling GetVerdictHandling(this ActivityExecutionContext context) =>
         context.ActivityNode.Handling
-        ?? throw new InvalidOperationException($"Activity '{context.Activity.Id}' gives no verdict.");
+        ?? throw new InvalidOperationException($"Activity '{context.Activity.Id}' has no outcomes.");
 
     /// <summary>The fault that the step throws next ends the run, whatever the incident strategy is. A clean-up suspends instead.</summary>
     public static void MakeFaultFinal(this ActivityExecutionContext context)

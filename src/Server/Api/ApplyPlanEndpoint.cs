@@ -65,7 +65,7 @@ internal sealed record ApplyPlanRequest : PlanRequest
     [Description("The text of a saved plan. The request is refused if that plan is outdated.")]
     public string? Plan { get; init; }
 
-    [Description("Whether the answer includes a saved plan. A plan with an obstacle is not saved.")]
+    [Description("Whether the answer includes a saved plan. A plan with a blocker is not saved.")]
     public bool Save { get; init; }
 
     [Description("Whether a start in the next five seconds may use this plan instead of making its own.")]

@@ -51,7 +51,7 @@ internal static class ClusterEndpoints
         logins.MapDelete("/clusters/{name}/registries/{host}", LogOut).Audited("Log out of a registry")
             .Does("Deletes the password for a registry or mirror. Nodes lose it with the next bootstrap.", 404);
         api.MapPost("/clusters/{name}/backups/fetch", FetchAsync).Audited("Fetch a backup")
-            .Answers<FetchedBackup>("Fetches a backup from a bucket, and the cluster's records if this host has none or older ones.", 400);
+            .Answers<FetchedBackup>("Fetches a backup from a bucket, and the cluster's state if this host has none or an older one.", 400);
         api.MapDryRun();
         api.MapOwnRuns();
         api.MapApplyPlan();

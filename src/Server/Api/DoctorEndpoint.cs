@@ -3,6 +3,7 @@ using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Bootstrap;
@@ -62,7 +63,7 @@ internal static class DoctorEndpoint
         if (known is null && request.Spec is null)
         {
             lines[lines.FindIndex(line => line.Key == "spec")] =
-                DoctorLine.Unknown("spec", "None was given, so the checks assume six nodes.", "`masterplan init NAME` writes one.");
+                DoctorLine.Unknown("spec", "None was given, so the checks assume six nodes.", $"{new Hint("init", "NAME")} writes one.");
         }
 
         return lines.ConvertAll(DoctorLine.Of);

@@ -32,7 +32,7 @@ internal static class LeavingEndpoints
         cluster.MapGet("/forget", PlanAsync).Demand(AccessRole.Admin)
             .Answers<ForgetPlan>("What would stop if the cluster were forgotten, or why that is refused. Changes nothing.", 400, 404, 409);
         cluster.MapPost("/forget", ForgetAsync).Audited("Forget a cluster")
-            .Answers<ForgetPlan>("Deletes the cluster's records, keys and backups here. Its machines and bucket stay.", 400, 404, 409);
+            .Answers<ForgetPlan>("Deletes the cluster's state, keys and backups here. Its machines and bucket stay.", 400, 404, 409);
     }
 
     private static OperationScope ScopeOf(string name, HttpContext context) =>

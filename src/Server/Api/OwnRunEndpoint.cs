@@ -110,7 +110,7 @@ internal static class OwnRunEndpoint
 /// <summary>The workflow is a name or an id. Inputs that are no text are written as JSON.</summary>
 internal sealed record OwnRunRequest(string? Workflow, Dictionary<string, string>? Inputs = null)
 {
-    [Description("Canned results for a rehearsal.")]
+    [Description("Mocks for a rehearsal.")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ResultsFile? Results { get; init; }
 

@@ -7,10 +7,10 @@ using Masterplan.Server.Elsa.Definitions.Files;
 
 namespace Masterplan.Server.Api;
 
-/// <summary>The canned results that come with the start of a run.</summary>
+/// <summary>The mocks that come with the start of a run.</summary>
 internal static class RequestedResults
 {
-    public const string Subject = "The file of canned results";
+    public const string Subject = "The file of mocks";
 
     /// <summary>Null if the request has none.</summary>
     public static async Task<CannedCase?> ReadAsync(

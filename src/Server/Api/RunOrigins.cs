@@ -103,7 +103,7 @@ internal sealed class RunOrigins(IDbContextFactory<ClusterDatabase> databases, I
     private async Task<string?> OccasionAsync(WorkflowInstance run, CancellationToken cancellationToken) => run.DefinitionId switch
     {
         WorkflowIds.ScheduledBackup => "The backup was due",
-        WorkflowIds.Drill => "The drill was due",
+        WorkflowIds.Drill => "The restore test was due",
         WorkflowIds.Renewal => "Certificates were about to expire",
         WorkflowIds.Maintenance => "An OS update waited for a reboot",
         WorkflowIds.Patch => "A patch of Kubernetes was due",

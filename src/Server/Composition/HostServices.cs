@@ -109,7 +109,7 @@ internal static class HostServices
             DocumentCheck = (document, kinds) => RunbookChecks.Of(document, kinds).Concat(MarkChecks.Faults(document)),
             CallChecks = [OpenEndpoints.Faults, JoinChecks.Faults],
             SuspendsWith = RunbookChecks.Covers,
-            CauseOf = OriginOfValue,
+            CauseOf = CauseOf,
             ExpandsReferences = (step, input) => InputReferences.UseOf(step, input) == ReferenceUse.ByRuntime,
             FiresSchedules = firesSchedules,
             // Only a server fires schedules. A command reports the fault, and ends.
@@ -138,10 +138,14 @@ internal static class HostServices
     }
 
     /// <summary>The values of a shipped workflow come from the spec, or have passed the checks of its start.</summary>
-    private static string? OriginOfValue(ActivityExecutionContext step, Exception fault)
+    private static string? CauseOf(ActivityExecutionContext step, Exception fault)
     {
         var isShipped = step.GetService<Release>()?.Find(step.WorkflowExecutionContext.DefinitionId) is not null;
-        return isShipped ? null : ValueOrigin.Of(step, fault)?.ToString();
+        var cause = IncidentCauses.Of(step, fault);
+        if (!isShipped)
+            cause = ValueOrigin.Of(step, fault) ?? cause;
+
+        return cause is null ? null : Causes.Write(cause);
     }
 
     private static IServiceCollection AddRunEndings(this IServiceCollection services) => services

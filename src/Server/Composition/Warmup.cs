@@ -46,7 +46,7 @@ internal static class Warmup
     }
 
     /// <summary>
-    /// Runs while a bootstrap waits for the cloud. The first TLS connection reads the system's authorities,
+    /// Runs while a bootstrap waits for the cloud. The first TLS connection reads the system's CAs,
     /// even if it trusts none of them.
     /// </summary>
     public static async Task KubernetesClientAsync(Task runBegins)

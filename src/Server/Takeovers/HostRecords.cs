@@ -106,7 +106,7 @@ internal sealed class HostRecords(
     private void RestoreSecret(string name, byte[] secret, Restored report)
     {
         var isChannel = name.StartsWith(Channels, StringComparison.Ordinal);
-        var item = isChannel ? $"channel '{name[Channels.Length..]}'" : "authority for autoscalers";
+        var item = isChannel ? $"channel '{name[Channels.Length..]}'" : "CA for autoscalers";
         var isNew = secrets.Read(name) is null;
         if (!secrets.ReadOrAdd(name, () => secret).SequenceEqual(secret))
             report.Keep(item);

@@ -58,11 +58,11 @@ internal sealed class DatabaseTeam(Scene scene)
     public string? MissingData(bool isReverted)
     {
         if (Volume is not { } volume)
-            return "the claim has no volume";
+            return "the PVC has no volume";
         if (!isReverted)
-            return volume == DamagedVolume ? null : "the claim lacks its old volume";
+            return volume == DamagedVolume ? null : "the PVC lacks its old volume";
 
         var isFilled = volume != DamagedVolume && scene.World.SourceOf(volume) is not (null or OwnSnapshot);
-        return isFilled ? null : "the claim does not have the data of a backup";
+        return isFilled ? null : "the PVC does not have the data of a backup";
     }
 }

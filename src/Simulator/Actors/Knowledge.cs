@@ -64,6 +64,7 @@ internal sealed class Knowledge(Terminal terminal)
         Remedy.DiskFull or Remedy.AddressChanged => Faults.Any(fault => Offers(fault, remedy.When)),
         Remedy.LeaseIsStuck or Remedy.WorkersAreClosed or Remedy.HeldTwice => Faults.Any(fault => Offers(fault, remedy.When)),
         Remedy.ConversionFails or Remedy.RouteIsTaken or Remedy.ClaimIsUnbound => Faults.Any(fault => Offers(fault, remedy.When)),
+        Remedy.ObjectIsUnserved or Remedy.PolicyIsBroken => Faults.Any(fault => Offers(fault, remedy.When)),
         Remedy.ProgramMissing => MissingPrograms(message).Any(),
         Remedy.WorkerLost => Lost("worker").Count > 0,
         Remedy.MasterLost => Lost("master").Count > 0 && !HasLostMostMasters(),

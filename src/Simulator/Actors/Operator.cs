@@ -186,6 +186,12 @@ internal sealed class Operator(Scene scene, Pacer pacer)
             case Remedy.RouteIsTaken:
                 UserObjectEvents.FreeRoute(scene);
                 break;
+            case Remedy.ObjectIsUnserved:
+                UserObjectEvents.DeleteSite(scene);
+                break;
+            case Remedy.PolicyIsBroken:
+                UserObjectEvents.DeleteBinding(scene);
+                break;
             case Remedy.HeldTwice:
                 UserObjectEvents.FreePort(scene);
                 break;

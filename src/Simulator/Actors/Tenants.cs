@@ -36,7 +36,7 @@ internal sealed class Tenants(Scene scene)
         objects.Create("ingresses", Space, Yaml.Parse(site)!.AsObject());
     });
 
-    /// <summary>Its strategy rules out an extra replica.</summary>
+    /// <summary>Its strategy rules out a surge pod.</summary>
     public bool DeployGate() => scene.Workloads.Try(objects =>
     {
         Workloads.Create(objects, "services", Gate, "spec: {selector: {app: gate}, ports: [{port: 443}]}");

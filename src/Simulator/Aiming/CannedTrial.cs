@@ -10,7 +10,7 @@ using Masterplan.Simulator.Checks;
 
 namespace Masterplan.Simulator.Aiming;
 
-/// <summary>Leads a workflow along the way of one case of canned results, and checks what the case expects.</summary>
+/// <summary>Leads a workflow along the way of one case of mocks, and checks what the case expects.</summary>
 internal sealed class CannedTrial(ParsedFile file, CannedCase canned)
 {
     private static readonly string[] FailurePorts = ["Failed", "Failed to connect", "Timeout", "Unmatched status code"];

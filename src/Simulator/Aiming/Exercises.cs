@@ -142,7 +142,7 @@ internal static class Exercises
             PrepareAsync = EtcdHazards.ExposeManifestsAsync,
             Hazards = [.. EtcdHazards.BetweenMasters, EtcdHazards.CancelAfterLongWait],
         },
-        new("an upgrade with a spare worker", [UpgradeWorkers, WorkflowIds.SparesLaunch, "spares-delete"],
+        new("an upgrade with a surge node", [UpgradeWorkers, WorkflowIds.SparesLaunch, "spares-delete"],
             Upgrade(""))
         {
             Adjust = WithSpare,
@@ -319,7 +319,7 @@ internal static class Exercises
         new("expiring certificates", [WorkflowIds.Renewal], Days(360))
         {
             Missed = Shortfalls.NotRenewed,
-            // Eleven trials would outlast the cluster's authorities.
+            // Eleven trials would outlast the cluster's CAs.
             IsRepeatable = false,
         },
         new("a new encryption key", [Operation.Of<KeyRotationOperation>().Id], Event("rotate-key"))

@@ -47,7 +47,7 @@ internal sealed record Excuse(string Name, string Reason)
         new("gathered-dns", "A user's workflow beside the operation has gathered CoreDNS on one node.");
 
     public static Excuse KeptDisks { get; } =
-        new("kept-disks", "A person has cancelled the replacement of disks for good, and a cleanup removes only its spare workers.");
+        new("kept-disks", "A person has cancelled the replacement of disks for good, and a cleanup removes only its surge nodes.");
 
     public static Excuse RemovedMaster { get; } =
         new("removed-master", "A master that has left etcd and the spec is no survivor, so a recovery may return to its backup.");
@@ -65,7 +65,7 @@ internal sealed record Excuse(string Name, string Reason)
         "failing-worker", "A worker stays Ready for a while after its failure. The plan cordons it as cut off, and the run finds it down.");
 
     public static Excuse LateSpares { get; } =
-        new("late-spares", "The plan warns that more spare workers start if the quota has room later.");
+        new("late-spares", "The plan warns that more surge nodes start if the quota has room later.");
 
     public static Excuse Bookkeeping { get; } = new(
         "bookkeeping", "Reboot locks, taints, etcd's free space, old snapshots and freed volumes depend on the moment of their step.");
@@ -74,7 +74,7 @@ internal sealed record Excuse(string Name, string Reason)
         new("restored-objects", "A restore finds the objects of its backup, which its plan cannot read.");
 
     public static Excuse MovedPods { get; } =
-        new("moved-pods", "The scheduler chooses the nodes of evicted and waiting pods, and so their later evictions and extra replicas.");
+        new("moved-pods", "The scheduler chooses the nodes of evicted and waiting pods, and so their later evictions and surge pods.");
 
     public static Excuse MissedPeer { get; } =
         new("missed-peer", "A node that was away while a machine joined lacks that machine's WireGuard key until it has caught up.");

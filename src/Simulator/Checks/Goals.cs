@@ -196,12 +196,12 @@ internal sealed class Goals(Scene scene, TypedCommand typed)
     {
         var objects = scene.World.Cluster!.Objects;
         if (objects.Find("persistentvolumeclaims", WorstDayEvents.Space, WorstDayEvents.Claim) is not { } claim)
-            return "the claim is missing";
+            return "the PVC is missing";
         if (objects.Find("jobs", WorstDayEvents.Space, WorstDayEvents.Job) is not null)
             return "a Job of the backup runs again";
 
         var isOld = _keptVolumes.DefaultIfEmpty("").Contains($"{claim["spec"]!["volumeName"]}");
-        return isOld ? null : "the claim lacks its old volume";
+        return isOld ? null : "the PVC lacks its old volume";
     }
 
     private static List<string> KeptVolumes(Scene scene) =>

@@ -118,7 +118,7 @@ internal sealed class Plans
 
     private List<Change> WithoutLateSpares(RunPreview plan, List<Change> recorded)
     {
-        if (!Warns(plan, "More spare workers start"))
+        if (!Warns(plan, "More surge nodes start"))
             return recorded;
 
         var late = InstancesOf(recorded.Select(change => change.Data), Verbs.Create)

@@ -140,7 +140,7 @@ internal sealed class Requests
                select backend,
         ];
         foreach (var silent in before.Except(_answering).Where(IsUnannounced))
-            Fail($"Requests to '{silent.Space}/{silent.Name}' find no pod, and the plan has announced no gap.");
+            Fail($"Requests to '{silent.Space}/{silent.Name}' find no pod, and the plan has announced no downtime.");
     }
 
     private static Backend? BackendOf(JsonObject pod)

@@ -60,7 +60,7 @@ internal static class WayOut
             .Select(member => member.Value.Trim())
             .ToList();
         if (Array.Find(Authorities, path => !certificates.Exists(disk.ReadText(path)!.Contains)) is { } authority)
-            return $"the authority {authority}";
+            return $"the CA {authority}";
 
         var secrets = disk.ReadText(ControlPlaneFiles.Encryption)!.Split('\n').Where(line => line.Contains("secret:"));
         return secrets.All(members["encryption.yaml"].Contains) ? null : "an encryption key";

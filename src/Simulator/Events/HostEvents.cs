@@ -31,7 +31,7 @@ internal static class HostEvents
         await scene.Host.MoveAsync();
         var tried = await TryAsync(scene, scene.Terminal, random);
         if (tried.Run is not null)
-            scene.Break(Promise.Records, $"A host without records has accepted {tried}.");
+            scene.Break(Promise.Records, $"A host without state has accepted {tried}.");
 
         return $"The host is lost. On a new one, a person runs {tried}. {await CatchUpAsync(scene)}";
     }
@@ -47,7 +47,7 @@ internal static class HostEvents
         var tried = await TryAsync(scene, scene.Terminal, random);
         var isBehind = lost.Exists(change => change.At > copy.At + Overlap);
         if (isBehind && await ChangesAsync(scene.Host, began) is [var first, ..])
-            scene.Break(Promise.Records, $"A host with old records has changed the cluster: {first.What}.");
+            scene.Break(Promise.Records, $"A host with a stale state has changed the cluster: {first.What}.");
 
         var text =
             $"The database is restored from a copy of {copy.At:MM-dd HH:mm}, and a person runs {tried}.";

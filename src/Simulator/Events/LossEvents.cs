@@ -58,6 +58,6 @@ internal static class LossEvents
         if (list.Output.Contains($"{id}") && !list.Output.Contains("could not be read"))
             scene.Break(Promise.Status, $"{list} still counts the deleted snapshot '{name}'.");
 
-        return $"A person deletes the last snapshot of claim '{DatabaseTeam.Claim}' in the portal.";
+        return $"A person deletes the last snapshot of PVC '{DatabaseTeam.Claim}' in the portal.";
     }
 }

@@ -83,7 +83,7 @@ public sealed class DrillTests
         (await stage.RunAsync("schedules", "run", "backup-drill")).ShouldSucceed();
 
         var notice = JsonNode.Parse((await receiver.NextAsync()).Body)!;
-        $"{notice["subject"]}".ShouldBe("The backup of cluster 'demo' failed its drill");
+        $"{notice["subject"]}".ShouldBe("The backup of cluster 'demo' failed its restore test");
         $"{notice["message"]}".ShouldContain($"'{part}' in bucket");
     }
 

@@ -18,7 +18,7 @@ public sealed class ServerTests
         (await remote.RunAsync("plan", "demo", "--spec", spec)).ShouldSucceed().Summary.Json.GetProperty("create").EnumerateArray().Select(resource => resource.GetString()).ShouldContain("instance demo-worker-1");
         var built = (await remote.RunAsync("bootstrap", "demo", "--spec", spec)).ShouldSucceed();
         built.Lines[0].Event.ShouldBe("run-started");
-        built.Summary["next"].ShouldContain($"./masterplan kubeconfig demo --path --server {remote.Address}");
+        built.Summary["next"].ShouldContain($"masterplan kubeconfig demo --path --server {remote.Address}");
         built.Lines.Where(line => line["activity"] == "Configure" && line.Event == "Completed").Select(line => line["node"]).ShouldBe(["demo-master-1", "demo-master-2", "demo-master-3", "demo-worker-1"], ignoreOrder: true);
         (await remote.RunAsync("bootstrap", "demo")).ShouldSucceed().Summary["changes"].ShouldBe("0");
         (await remote.RunAsync("plan", "demo")).ShouldSucceed().Summary.Json.GetProperty("create").GetArrayLength().ShouldBe(0);

@@ -101,7 +101,7 @@ public sealed class OldRecordsTests : IAsyncDisposable
         await _stage.BootstrapAsync();
         var newer = await ForgetAfterwardsAsync(commands);
 
-        (await _stage.RunAsync(Fetch.Split(' '))).ShouldExitWith(8).Errors.ShouldContain("newer authorities");
+        (await _stage.RunAsync(Fetch.Split(' '))).ShouldExitWith(8).Errors.ShouldContain("newer CAs");
 
         await ShouldBeAsync("behind");
         Restore(newer);

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 using Masterplan.Host.Commands;
+using Masterplan.Operations.Setup;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Tests.Support;
@@ -12,14 +13,13 @@ namespace Masterplan.Scenarios.Manual;
 
 /// <summary>
 /// Runs the command lines of the manual on a stage, whose network is in memory.
-/// It changes the working directory of this process, so no other test may run beside it.
+/// It changes the working directory and the hints of this process, so no other test may run beside it.
 /// </summary>
 internal sealed partial class ReadersShell : IDisposable
 {
     private const string Program = "./masterplan";
     private const string ShownFolder = "/home/ada";
     private static readonly RootCommand Root = RootCommandFactory.Create();
-    private static readonly CommandHints Hints = new(new(Program), new(() => Root.Parse("status")));
 
     private readonly Stage _stage;
     private readonly string _folder;
@@ -33,6 +33,7 @@ internal sealed partial class ReadersShell : IDisposable
         stage.Environment["EXAMPLES"] = Repository.PathOf("tests", "Scenarios", "Manual", "Examples");
         Directory.CreateSymbolicLink(Path.Combine(_folder, "runbooks"), Repository.PathOf("runbooks"));
         Environment.CurrentDirectory = _folder;
+        Hints.Current = new CommandHints(new(Program), new(() => Root.Parse("status")));
     }
 
     private VirtualClock Clock => (VirtualClock)_stage.Clock;
@@ -51,10 +52,10 @@ internal sealed partial class ReadersShell : IDisposable
         var text = $"{ended.Output}\n{ended.Errors}".Trim('\n').Replace(_folder, ShownFolder);
         if (Id().Match(text) is { Success: true } id)
             _latestId = id.Value;
-        return text.Length == 0 ? [] : [.. text.Split('\n').Select(line => Hints.Rewrite(line).TrimEnd())];
+        return text.Length == 0 ? [] : [.. text.Split('\n').Select(line => line.TrimEnd())];
     }
 
-    public void Dispose() => Environment.CurrentDirectory = _formerFolder;
+    public void Dispose() => (Environment.CurrentDirectory, Hints.Current) = (_formerFolder, null);
 
     private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
 

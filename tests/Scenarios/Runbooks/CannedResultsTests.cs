@@ -29,7 +29,7 @@ public sealed class CannedResultsTests
 
         (await stage.RunAsync("workflows", "apply", folder)).ShouldSucceed();
         (await stage.RunAsync("workflows", "export", folder)).ShouldSucceed();
-        (await ShowRunAsync()).ShouldMatch("(?s)no space.*ticket 7.*canned results");
+        (await ShowRunAsync()).ShouldMatch("(?s)no space.*ticket 7.*mocks");
         sent.ShouldBe(0);
 
         File.Move(file, $"{folder}/other.results.yaml");

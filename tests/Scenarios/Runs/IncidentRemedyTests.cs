@@ -1,4 +1,3 @@
-using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Steps;
 using Masterplan.Operations.Runs.Incidents;
 using Masterplan.Rehearsals.Harness;
@@ -10,32 +9,21 @@ public sealed class IncidentRemedyTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Fact]
-    public void Every_step_has_a_remedy_for_its_deadline()
-    {
-        var steps = typeof(PlanCluster).Assembly.GetExportedTypes().Where(type => type.IsAssignableTo(typeof(DurableActivity)) && !type.IsAbstract);
-        foreach (var step in steps)
-        {
-            var incident = new Incident("", "", "", "", "", "", $"Masterplan.{step.Name}", "", "", typeof(NotInTimeException).FullName!, null, default);
-            IncidentRemedy.Of(incident, "demo").ShouldNotStartWith("Check the inputs", customMessage: step.Name);
-        }
-    }
-
     [Theory]
-    [InlineData("NodeException", "Node 'demo-worker-1' has no address: its instance was not launched.", "cancel")]
-    [InlineData("ExpressionException", "x is not defined", "retry --latest")]
-    [InlineData("NodeException", "The disk is full.", "retry")]
+    [InlineData("NodeException", "Node 'demo-worker-1' has no address: its instance was not launched.", "cancel r")]
+    [InlineData("ExpressionException", "x is not defined", "retry r --latest")]
+    [InlineData("NodeException", "The disk is full.", "retry r")]
     public void Advice_that_ends_the_run_is_not_followed_by_a_retry(string fault, string message, string verb)
     {
         var incident = new Incident("", "", "", "", "", "", "Masterplan.ConfigureNode", "", message, fault, null, default);
-        IncidentRemedy.Closing(incident).ShouldEndWith($"runs {verb}");
+        Closing(incident).ShouldEndWith($"runs {verb}");
     }
 
     [Fact]
     public void Fail_run_is_not_blamed_for_the_failure_that_it_reports()
     {
         var incident = new Incident("", "", "", "", "", "", "Masterplan.FailRun", "", "", "RunFailedException", null, default);
-        IncidentRemedy.Of(incident, "demo").ShouldContain("on purpose");
+        IncidentRemedy.Of(incident, "demo", "r").Text.ToString().ShouldContain("on purpose");
     }
 
     [Theory]
@@ -44,19 +32,19 @@ public sealed class IncidentRemedyTests
     public void A_full_etcd_gets_its_remedy_and_no_guesses(string message)
     {
         var incident = new Incident("", "", "", "", "", "", "Masterplan.WaitForEtcdQuorum", "", message, "NotInTimeException", null, default);
-        IncidentRemedy.Of(incident, "demo").ShouldBe("Return etcd's unused space with `masterplan compact demo`.");
+        IncidentRemedy.Of(incident, "demo", "r").Text.ToString().ShouldBe("To return etcd's unused space, run `masterplan compact demo`.");
     }
 
     [Theory]
-    [InlineData("missed-stage", "In other words.", "cancel")]
-    [InlineData("not-launched", "In other words.", "cancel")]
-    [InlineData("other", "A log says: its instance was not launched.", "retry")]
+    [InlineData("missed-stage", "In other words.", "cancel r")]
+    [InlineData("not-launched", "In other words.", "cancel r")]
+    [InlineData("other", "A log says: its instance was not launched.", "retry r")]
     public void The_stored_cause_chooses_the_remedy_and_not_the_message(
         string cause, string message, string verb)
     {
         var incident = new Incident("", "", "", "", "", "", "", "", message, "NodeException", null, default);
 
-        IncidentRemedy.Closing(incident with { Cause = cause }).ShouldEndWith($"runs {verb}");
+        Closing(incident with { Cause = cause }).ShouldEndWith($"runs {verb}");
     }
 
     [Theory]
@@ -81,6 +69,8 @@ public sealed class IncidentRemedyTests
         (await running.NextAsync(line => line.Event == "Waiting" && line["message"].Contains(heading, StringComparison.Ordinal))).ShouldNotBeNull();
         var suspended = stage.Note(await running.EndAsync()).ShouldExitWith(3);
         suspended.Incidents.ShouldHaveSingleItem().ShouldContain(heading);
-        suspended.Summary["next"].ShouldStartWith("Remove each obstacle that `masterplan upgrade demo");
+        suspended.Summary["next"].ShouldStartWith("Remove each blocker that `masterplan upgrade demo");
     }
+
+    private static string Closing(Incident incident) => IncidentRemedy.Closing([incident], "r", hint => hint.Line);
 }

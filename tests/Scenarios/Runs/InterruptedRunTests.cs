@@ -33,7 +33,7 @@ public sealed class InterruptedRunTests
 
         var status = await stage.RunPlainAsync("status", "demo");
 
-        status.Lines.Where(line => line.Text.StartsWith("Not known: ", StringComparison.Ordinal))
-            .ShouldHaveSingleItem(status.Output).Text.ShouldStartWith("Not known: Nothing is compared while run ");
+        status.Lines.Where(line => line.Text.StartsWith("Not checked: ", StringComparison.Ordinal))
+            .ShouldHaveSingleItem(status.Output).Text.ShouldStartWith("Not checked: Nothing is compared while run ");
     }
 }

@@ -18,7 +18,7 @@ public sealed partial class PlantedFaultTests
     [Theory]
     [Trait("Length", "long")]
     [Trait(Breaks, "records")]
-    [InlineData("A host with old records has changed", "spec-flag; renew; health older-copy#1")]
+    [InlineData("A host with a stale state has changed", "spec-flag; renew; health older-copy#1")]
     [InlineData("have both changed", "upgrade second-copy@10")]
     public Task Host_that_ignores_newer_records_is_found(string how, string episodes) =>
         ShouldBreakAsync<Unfenced>(how, episodes);

@@ -58,7 +58,7 @@ public sealed class SimulateCommandTests : IDisposable
         var ended = await SimulateAsync("--spec", spec, "--workflows", _folder, "--seed", "2", "--days", "1");
 
         ended.ExitCode.ShouldBe(1, ended.Output + ended.Errors);
-        ended.Output.ShouldContain("Broken promise: After the teardown, nothing is billed.");
+        ended.Output.ShouldContain("Broken invariant: After the teardown, nothing is billed.");
         ended.Output.ShouldContain("A person runs `masterplan teardown demo --delete-volumes`.");
         ended.Output.ShouldContain($"Replay it with: masterplan simulate --spec {spec} --workflows {_folder} --seed 2 --days 1");
         ended.Output.ShouldNotContain("Shrinking");
@@ -90,7 +90,7 @@ public sealed class SimulateCommandTests : IDisposable
 
         ended.ExitCode.ShouldBe(1, ended.Output + ended.Errors);
         ended.Output.ShouldContain("Workflow 'orphan' never ran, so it does not pass.");
-        ended.Output.ShouldNotContain("all promises hold");
+        ended.Output.ShouldNotContain("all invariants hold");
     }
 
     [Fact]

@@ -27,12 +27,12 @@ public sealed class TrafficEventsTests
     [Trait("Length", "long")]
     public Task Faults_of_webhooks_routes_claims_and_resolvers_get_a_remedy_that_helps()
     {
-        var script = Script.Of(masters: 1, "upstream-dns-dead; webhook-broken; conversion-dead; route-taken; claim-lost");
+        var script = Script.Of(masters: 1, "upstream-dns-dead; webhook-broken; conversion-dead; route-taken; claim-lost; certificate-lost; policy-broken");
         var withIngress = script.Spec with { AddOns = script.Spec.AddOns with { Ingress = "traefik" } };
 
         return (script with { Spec = withIngress }).ShouldReachAsync(
             "cannot resolve outside names | bootstrap has succeeded | webhook 'sealer.example.org' | kubectl get crd"
-            + " | Change the host or path | Create that PersistentVolume");
+            + " | Change the host or path | Create that PersistentVolume | its TLS Secret | Create the parameters");
     }
 
     [Fact]

@@ -146,7 +146,7 @@ public sealed class DrainTests
         var larger = stage.Write($"masters: {{ count: 1 }}\nworkers: {{ count: 1, diskGib: 200 }}\nmaintenance: {{ maxSurge: 2, extraReplicaMinutes: 45 }}\n{NoAddOns}");
 
         var plan = (await stage.RunAsync("plan", "demo", "--spec", larger)).ShouldSucceed().Summary;
-        JsonNode.Parse(plan["workloads"])!.AsArray().ShouldHaveSingleItem()!["reason"]!.ToString().ShouldBe("an extra replica starts first");
+        JsonNode.Parse(plan["workloads"])!.AsArray().ShouldHaveSingleItem()!["reason"]!.ToString().ShouldBe("a surge pod starts first");
         plan["warnings"].ShouldNotContain("may not leave");
         var changes = (await stage.ChangesAsync((await stage.RunAsync("bootstrap", "demo", "--spec", larger)).ShouldSucceed().Run)).ToList();
 
@@ -156,7 +156,7 @@ public sealed class DrainTests
 
         (await stage.RunAsync("worker-add", "demo", "--workers", "3")).ShouldSucceed();
         await stage.InjectAsync(FaultNames.Quota);
-        (await stage.RunAsync("upgrade", "demo", "--to", Target)).ShouldSucceed().Summary["warnings"].ShouldContain("0 of the 2 spare workers");
+        (await stage.RunAsync("upgrade", "demo", "--to", Target)).ShouldSucceed().Summary["warnings"].ShouldContain("0 of the 2 surge nodes");
     }
 
     [Fact]

@@ -142,7 +142,7 @@ public sealed partial class TaskTests
         await designer.PublishAsync();
 
         await OpenFormAsync(page, "staging", "Restarts");
-        await page.GetByLabel("Canned results").FillAsync(Pods);
+        await page.GetByLabel("Mocks").FillAsync(Pods);
         await page.ClickAsync("text=Show what will happen");
         await page.ClickAsync("button:text-is('Start')");
 

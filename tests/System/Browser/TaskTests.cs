@@ -55,7 +55,7 @@ public sealed partial class TaskTests(Chromium chromium) : BrowserTests
         await designer.PublishAsync();
 
         await OpenFormAsync(page, "demo", "Disks");
-        await page.GetByLabel("Canned results").FillAsync(Disks);
+        await page.GetByLabel("Mocks").FillAsync(Disks);
         await page.ClickAsync("text=Show what will happen");
         await page.ClickAsync("button:text-is('Start')");
 

@@ -50,11 +50,10 @@ public sealed class CalledNameTests(CalledNameTests.Checkout checkout) : IClassF
     }
 
     [Fact]
-    public async Task Json_keeps_its_text()
+    public async Task A_command_in_the_text_of_a_user_stays_as_it_was_written()
     {
-        var refusal = await User.TryAsync("mp status nope --json");
-        refusal.Output.ShouldContain("masterplan status");
-        refusal.Errors.ShouldContain("`mp status`");
+        var refusal = await User.TryAsync("mp schedules pause 'Next: `masterplan runs`'");
+        refusal.Errors.ShouldContain("'Next: `masterplan runs`'");
     }
 
     [Fact]

@@ -177,6 +177,7 @@ internal static class FaultList
         .. UsageFaults.All,
         .. PodFaults.All,
         .. ReportedFaults.All,
+        .. ModelFaults.All,
     ];
 
     /// <summary>A node's network namespace outlives a reboot, so a unit removes the rule at shutdown.</summary>

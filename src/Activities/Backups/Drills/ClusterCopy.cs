@@ -36,7 +36,7 @@ internal sealed class ClusterCopy(ClusterScope scope, Sandbox sandbox, long size
 
     public static KubernetesVersion VersionOf(string? text) => KubernetesVersion.TryParse(text, out var version)
         ? version
-        : throw new ConfigurationException("The step's version", "", $"'{text}' is not a version; write it as v1.37.1.");
+        : throw new ConfigurationException("The step's version", "", $"'{text}' is not a version; write it as v1.37.1.") { Value = text };
 
     /// <summary>The size is that of the snapshot. The image is pulled first: that may take longer than a silent copy lives.</summary>
     public static async Task<ClusterCopy> OpenAsync(

@@ -30,7 +30,7 @@ public sealed class CopyPlaces(IDbContextFactory<ClusterDatabase> databases, Clu
         if (offers.Where(offer => offer.Refusal is null).MaxBy(offer => offer.Memory) is not { } best)
         {
             var why = $"No master can hold the copy. {string.Join(' ', offers.Select(offer => offer.Refusal))}";
-            throw offers.Any(offer => offer.MayChange) ? new NotYetException(why) : new DrillException(why);
+            throw offers.Any(offer => offer.MayChange) ? new NotYetException(new Cause.ClusterUnhealthy(), why) : new DrillException(why);
         }
 
         var (name, json) = (NameOf(scope.Cluster, scope.Run), JsonSerializer.Serialize(new Place(scope.Cluster, best.Node.Name)));

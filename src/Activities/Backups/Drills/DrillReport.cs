@@ -85,4 +85,7 @@ public sealed class DrillReports(IDbContextFactory<ClusterDatabase> databases)
 }
 
 public sealed class DrillException(string message, Exception? inner = null)
-    : MasterplanException(message, isTransient: false, inner, exitCode: 15);
+    : MasterplanException(message, isTransient: false, inner, exitCode: 15)
+{
+    private protected override Cause UsualCause => new Cause.RestoreTestFails();
+}

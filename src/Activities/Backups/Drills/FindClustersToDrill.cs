@@ -4,7 +4,7 @@ using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Drills;
 
-[Activity("Masterplan", "Drills", "Finds the clusters that have a backup, and no conflicting run.", DisplayName = "Find clusters to drill")]
+[Activity("Masterplan", "Drills", "Finds the clusters that have a backup, and no conflicting run.", DisplayName = "Find clusters to test")]
 public sealed class FindClustersToDrill : FindClusters
 {
     private protected override string Workflow => WorkflowIds.Drill;

@@ -6,7 +6,7 @@ using Masterplan.Activities.Steps;
 namespace Masterplan.Activities.Drills;
 
 [Activity("Masterplan", "Drills", "Notifies the channels if a cluster's last restore test has failed, and when one passes again.",
-    DisplayName = "Report drill")]
+    DisplayName = "Report restore test")]
 public sealed class ReportDrill : ClusterActivity, IUnplanned
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
@@ -23,8 +23,8 @@ public sealed class ReportDrill : ClusterActivity, IUnplanned
         }
         else
         {
-            string[] lines = [.. report.Problems(), $"`masterplan backup {scope.Cluster} --verify` repeats the drill."];
-            var notice = new Notice($"The backup of cluster '{scope.Cluster}' failed its drill", string.Join('\n', lines));
+            string[] lines = [.. report.Problems(), $"`masterplan backup {scope.Cluster} --verify` repeats the restore test."];
+            var notice = new Notice($"The backup of cluster '{scope.Cluster}' failed its restore test", string.Join('\n', lines));
             await notifier.RaiseAsync(notice with { Cause = cause, Cluster = scope.Cluster, Run = report.Run }, token);
             // The run of a schedule serves all clusters, and does not fail for one.
             scope.Warn($"{notice.Subject}. `masterplan status {scope.Cluster}` shows why.");

@@ -93,7 +93,7 @@ internal sealed class BackupSource(ClusterScope scope, EtcdBackup backup) : IDis
 
         Dispose();
         Bucket = null;
-        scope.Warn($"The drill takes the copy in Masterplan's database, not the bucket's. {why}");
+        scope.Warn($"The restore test takes the copy in Masterplan's database, not the bucket's. {why}");
     }
 
     public async Task<byte[]> ReadAsync(EtcdCluster etcd, int part) => Bucket is null

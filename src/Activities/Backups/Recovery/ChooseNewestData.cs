@@ -52,7 +52,7 @@ public sealed class ChooseNewestData : ClusterActivity, IPreviewed
         return scope.DescribeAsync(SurvivingData.Effect);
     }
 
-    /// <summary>The newest that is complete. One that has failed its drill gives way, if another has passed.</summary>
+    /// <summary>The newest that is complete. One that has failed its restore test gives way, if another has passed.</summary>
     internal static async Task<EtcdBackup?> FindBackupAsync(ClusterScope scope)
     {
         var backups = scope.Service<EtcdBackups>();

@@ -158,7 +158,7 @@ internal sealed class RecordsAdoption(ClusterScope scope)
     }
 
     public static SecretException LostKeys(string cluster) => new(
-        $"Cluster '{cluster}' has newer authorities and a newer SSH key than this host's records. "
+        $"Cluster '{cluster}' has newer CAs and a newer SSH key than this host's state. "
         + "No node has their private keys, so they cannot be adopted. "
         + "Restore a newer database, import a newer export, or name a bucket that has them after --fetch.");
 

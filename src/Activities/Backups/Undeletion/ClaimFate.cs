@@ -73,7 +73,7 @@ internal sealed record ClaimFate(SavedObject Claim, string Volume, VolumeFate Fa
     {
         VolumeFate.NeverBound => $"{Claim} had no volume yet, and gets a new one.",
         VolumeFate.Released or VolumeFate.Orphaned => $"{Claim}: its volume '{Volume}' still exists, and is bound again.",
-        VolumeFate.Taken => $"{Claim} is left out, because another claim has its volume '{Volume}'.",
+        VolumeFate.Taken => $"{Claim} is left out, because another PVC has its volume '{Volume}'.",
         VolumeFate.Deleted => $"{Claim} is left out, because its volume '{Volume}' was deleted with its data.",
         VolumeFate.OfOtherCluster => CannotFollow("it belongs to another cluster, and has no snapshot"),
         VolumeFate.InOtherZone => CannotFollow("volumes and snapshots stay in their zone"),

@@ -31,7 +31,7 @@ internal sealed record ClaimSwap(SavedObject Claim, List<JsonObject> Pods, strin
         get
         {
             var copy = HasData ? $"A copy stays on the volume '{Volume}'." : "Its volume was deleted.";
-            var text = $"Claim {Claim.Namespace}/{Claim.Name} loses its newer changes. {copy}";
+            var text = $"PVC {Claim.Namespace}/{Claim.Name} loses its newer changes. {copy}";
             return new(LossKind.ClaimChanges, $"{Volume}/{Claim.Backup}", text);
         }
     }

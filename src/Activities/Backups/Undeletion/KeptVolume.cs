@@ -38,7 +38,7 @@ internal sealed record KeptVolume(string Name, string Claim, long Gib, decimal C
 
     public override string ToString()
     {
-        var owner = IsReplaced ? $"that claim {Claim} had before its revert" : $"of the deleted claim {Claim}";
+        var owner = IsReplaced ? $"that PVC {Claim} had before its revert" : $"of the deleted PVC {Claim}";
         var kept = IsForBackups ? "is kept while it has snapshots" : "is kept";
         return $"Volume '{Name}' ({Gib} GiB) {owner} {kept}, and costs about CHF {CostPerMonth:0.00} a month.";
     }

@@ -73,7 +73,7 @@ internal sealed class RestoredVolume(
             // The claim was planned with an earlier list. The next attempt plans it with the real size.
             var hasOtherSize = found is not null && HasSize(found) && found.Size != volume.Gib;
             if (found?.State == VolumeState.Creating || hasOtherSize)
-                return CloudStep.Waiting($"The volume of claim {volume.ClaimId} is being filled");
+                return CloudStep.Waiting($"The volume of PVC {volume.ClaimId} is being filled");
 
             await volume.ReserveAsync(api, found?.Id ?? Guid.Empty);
         }

@@ -10,7 +10,7 @@ using Masterplan.Exoscale;
 namespace Masterplan.Activities.Undeletion;
 
 [Activity("Masterplan", "Recovery",
-    "Creates missing objects again from a backup, with their volumes. Replaces only the claims that it is asked to revert.",
+    "Creates missing objects again from a backup, with their volumes. Replaces only the PVCs that it is asked to revert.",
     DisplayName = "Undelete objects")]
 public sealed class UndeleteObjects : ClusterActivity, IPreviewed
 {
@@ -26,8 +26,8 @@ public sealed class UndeleteObjects : ClusterActivity, IPreviewed
     public Input<string> Backup { get; set; } = new("");
 
     [Input(
-        DisplayName = "Revert claims",
-        Description = "Claims that go back to the backup's data, with commas between them. Their pods restart.")]
+        DisplayName = "Revert PVCs",
+        Description = "PVCs that go back to the backup's data, with commas between them. Their pods restart.")]
     public Input<string> RevertClaims { get; set; } = new("");
 
     [Input(
@@ -50,7 +50,7 @@ public sealed class UndeleteObjects : ClusterActivity, IPreviewed
         catch (ExoscaleException outage) when (outage.IsTransient && scope.Context.GetProperty<bool>(StopsPodsProperty))
         {
             RenewDeadline(scope.Context);
-            return Progress.NotYet($"The stopped pods wait for Exoscale's API: {outage.Message}");
+            return Progress.NotYet(new Cause.CloudUnavailable(), $"The stopped pods wait for Exoscale's API: {outage.Message}");
         }
     }
 
@@ -127,9 +127,9 @@ public sealed class UndeleteObjects : ClusterActivity, IPreviewed
         ClusterScope scope, KubernetesApi api, UndeletePlan plan)
     {
         if (plan is { Terminating: { } terminating, Swaps: [] })
-            return Progress.NotYet($"{terminating} is still being deleted");
+            return Progress.NotYet(new Cause.PodsNotReady(), $"{terminating} is still being deleted");
 
-        await new DataLoss("Revert claims", plan.Swaps.ConvertAll(swap => swap.Loss)).ConfirmAsync(scope);
+        await new DataLoss("Revert PVCs", plan.Swaps.ConvertAll(swap => swap.Loss)).ConfirmAsync(scope);
 
         var restoring = await CloudActivity.ConvergeAsync(
             scope, () => RestoredVolume.AdvanceAsync(scope, api, plan.Restored));
@@ -139,7 +139,7 @@ public sealed class UndeleteObjects : ClusterActivity, IPreviewed
             return null;
 
         scope.Context.SetProperty(StopsPodsProperty, true);
-        var hold = scope.Preview is null ? new ServiceGap(scope.Context).Open("Claims change their volumes") : Progress.Done;
+        var hold = scope.Preview is null ? new ServiceGap(scope.Context).Open("PVCs change their volumes") : Progress.Done;
         if (!hold.IsDone)
             return hold;
 
@@ -151,7 +151,7 @@ public sealed class UndeleteObjects : ClusterActivity, IPreviewed
 
         // A StatefulSet may create the claim again, and then no later plan has its warnings.
         plan.Warnings.ForEach(scope.Warn);
-        return Progress.NotYet($"The pods of {first.Claim} are stopping");
+        return Progress.NotYet(new Cause.PodsNotReady(), $"The pods of {first.Claim} are stopping");
     }
 
     private static async Task<Progress?> CreateAsync(
@@ -171,7 +171,7 @@ public sealed class UndeleteObjects : ClusterActivity, IPreviewed
             await writer.RequestWholeVolumeAsync(claim);
         writer.ThrowRefusals();
         var unbound = plan.Unbound ?? plan.Restored.FirstOrDefault()?.Claim;
-        return unbound is null ? null : Progress.NotYet($"{unbound} is not bound to its restored volume yet");
+        return unbound is null ? null : Progress.NotYet(new Cause.PodsNotReady(), $"{unbound} is not bound to its restored volume yet");
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => scope.TryAsync(AttemptAsync);

@@ -187,7 +187,7 @@ internal sealed class UndeletePlan
             else if (isReverted && saved.OtherCluster is not null)
                 Refuse($"{fate}");
             else if (isReverted)
-                Refuse($"Backup {claim.Backup} has no snapshot of claim '{claim.Name}'. See backup.volumes.");
+                Refuse($"Backup {claim.Backup} has no snapshot of PVC '{claim.Name}'. See backup.volumes.");
             else
                 BindAgain(fate, volume);
         }
@@ -220,7 +220,7 @@ internal sealed class UndeletePlan
 
         if (snapshot.Backup != claim.Backup)
         {
-            var gap = $"Backup {claim.Backup} has no snapshot of claim '{claim.Name}'.";
+            var gap = $"Backup {claim.Backup} has no snapshot of PVC '{claim.Name}'.";
             if (_request.Backup.Length > 0 && _request.Reverted.Contains(claim.Name))
                 Refuse($"{gap} The last one before it is that of backup {snapshot.Backup}.");
             Warnings.Add($"{gap} It gets the older data of backup {snapshot.Backup}.");
@@ -255,7 +255,7 @@ internal sealed class UndeletePlan
             if (saved.Objects.Find(one => one.Resource.Name == "pods" && one.Name == name) is { } pod)
                 Missing.Add(pod);
             else
-                Refuse($"Pod '{name}' uses such a claim, and nothing would create it again. Delete it first.");
+                Refuse($"Pod '{name}' uses such a PVC, and nothing would create it again. Delete it first.");
         }
     }
 

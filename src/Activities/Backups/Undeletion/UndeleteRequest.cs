@@ -51,10 +51,10 @@ internal sealed partial record UndeleteRequest(string Namespace, string Objects,
         foreach (var word in Words.Where(word => ObjectName.Parse(word) is null))
             yield return new("objects", $"'{word}' is not KIND/NAME, such as deployment/web.");
         if (RevertClaims.Length > 0 && (Reverted.Length == 0 || Namespace.Length == 0))
-            yield return new("revertClaims", "Name a claim, and its namespace.");
+            yield return new("revertClaims", "Name a PVC, and its namespace.");
         foreach (var claim in Reverted.Where(claim => claim.Contains('/')))
             yield return new("revertClaims",
-                $"'{claim}' is not a claim's name. Leave out its kind and namespace.");
+                $"'{claim}' is not a PVC's name. Leave out its kind and namespace.");
     }
 
     private static string[] Split(string list) =>

@@ -83,7 +83,7 @@ public sealed class BeginRotationStage : ClusterActivity, IPreviewed
     internal static async Task<Progress?> CheckAsync(ClusterScope scope, INode node, bool isFirst)
     {
         if ((await scope.NodeAsync(node.Name)).ConfiguredAt is null)
-            throw new NotYetException($"Node '{node.Name}' is not configured yet");
+            throw new NotYetException(new Cause.NodeNotReady(node.Name), $"Node '{node.Name}' is not configured yet");
 
         if (!isFirst)
             await IssueCertificate.IssueAsync(scope, node.Name, renewBefore: TimeSpan.Zero);
@@ -97,7 +97,7 @@ public sealed class BeginRotationStage : ClusterActivity, IPreviewed
         throw new NodeException($"Node '{node.Name}' lacks the files of the rotation's current stage. "
             + "Cancel this run, and repeat its command.", isTransient: false)
         {
-            Cause = Causes.MissedStage,
+            Cause = new Cause.MissedStage(),
         };
     }
 }

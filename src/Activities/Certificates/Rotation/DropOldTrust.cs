@@ -22,7 +22,7 @@ public sealed class DropOldTrust : ClusterActivity, IPreviewed
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) =>
-        scope.DescribeIfDrawnAsync("After a rotation, aggregated APIs stop trusting the old authorities, and old tokens are replaced.");
+        scope.DescribeIfDrawnAsync("After a rotation, aggregated APIs stop trusting the old CAs, and old tokens are replaced.");
 
     internal static async Task DropAsync(ClusterScope scope)
     {

@@ -86,7 +86,7 @@ internal sealed class OldCredentials(ClusterScope scope, KeyRotation? rotation)
             if (restarted.Exists(workload => HasPod(workload, pod)))
                 continue;
             if (isRunning && callers.Contains($"{metadata["uid"]}") && (DateTimeOffset?)metadata["creationTimestamp"] < trustedAt)
-                lines.Add($"Pod {metadata["namespace"]}/{metadata["name"]} calls the API, and needs a restart to trust the new authority.");
+                lines.Add($"Pod {metadata["namespace"]}/{metadata["name"]} calls the API, and needs a restart to trust the new CA.");
         }
 
         return lines;

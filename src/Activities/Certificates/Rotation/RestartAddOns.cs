@@ -27,7 +27,7 @@ public sealed class RestartAddOns : ClusterActivity, IPreviewed, IOnlyChanges
         if (scope.Preview is null
             && await api.GetAsync(PublishedAuthority, scope.CancellationToken) is { } published
             && !$"{published["data"]?["ca.crt"]}".Contains(authority, StringComparison.Ordinal))
-            return Progress.NotYet("The controller manager has not published the new authority yet");
+            return Progress.NotYet(new Cause.ClusterUnhealthy(), "The controller manager has not published the new CA yet");
 
         var objects = new ClusterObjects(scope, api);
         foreach (var (addOn, key) in WorkloadsOf(scope.Plan))

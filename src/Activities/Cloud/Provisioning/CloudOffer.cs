@@ -91,7 +91,7 @@ internal sealed record CloudOffer(
             yield return (ResourceKinds.ElasticIp, plan.ElasticIpDescription);
     }
 
-    /// <summary>By the earlier steps of a plan. Spare workers take only the quota that is left.</summary>
+    /// <summary>By the earlier steps of a plan. Surge nodes take only the quota that is left.</summary>
     private static int GrowthOf(ClusterScope scope)
     {
         if (scope.Preview is not { } preview)

@@ -220,7 +220,7 @@ public sealed class PlanChecks(IClouds clouds, ResourceLedger ledger)
         if (!plan.Spec.AddOns.Volumes && held.Any(entry => entry.Kind == ResourceKinds.ApiKey)
             && await ClusterVolumes.FindAsync(cloud, plan, cancellationToken) is { Count: > 0 } volumes)
             return $"Volumes cannot be switched off while some exist: {string.Join(", ", volumes)}. "
-                + "Delete their claims and snapshots first.";
+                + "Delete their PVCs and snapshots first.";
         if (plan.Spec.AddOns.Volumes && !await MayManageKeysAsync(cloud, cancellationToken))
             return "Volumes need an API key and a role of their own, "
                 + "and Masterplan's API key may not list roles. "

@@ -6,8 +6,8 @@ using Masterplan.Activities.Steps;
 namespace Masterplan.Activities.Cloud;
 
 [Activity("Masterplan", "Cloud",
-    "Checks that neither the ledger nor the cloud lists anything of the cluster, "
-    + "then deletes its records and secrets. Lists the volumes that stay.",
+    "Checks that neither Masterplan's state nor the cloud lists anything of the cluster, "
+    + "then deletes its state and secrets. Lists the volumes that stay.",
     DisplayName = "Verify teardown")]
 public sealed class VerifyTeardown : ClusterActivity, IUnplanned
 {
@@ -33,17 +33,17 @@ public sealed class VerifyTeardown : ClusterActivity, IUnplanned
         }
 
         left.AddRange((await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken))
-            .Select(entry => $"{entry.Kind} '{entry.Name}' in the ledger"));
+            .Select(entry => $"{entry.Kind} '{entry.Name}' in Masterplan's state"));
         var volumes = await ClusterVolumes.ListAsync(scope.Cloud, scope.Plan, scope.CancellationToken);
         if (scope.Context.Get(WithoutVolumes))
             left.AddRange(volumes.Select(volume => $"{volume} in the cloud"));
         if (left.Count > 0)
-            return Progress.NotYet($"Not deleted yet: {string.Join(", ", left)}");
+            return Progress.NotYet(new Cause.ResourcesLeft(), $"Not deleted yet: {string.Join(", ", left)}");
         if (await GenerationMarks.ReadAsync(scope) is { Newest: not null } marks)
         {
             await scope.CheckRecordsAsync();
             await marks.DeleteAsync(_ => true);
-            return Progress.NotYet("The marks of the records' generation are being deleted");
+            return Progress.NotYet("The marks of the state's generation are being deleted");
         }
 
         foreach (var volume in volumes)

@@ -14,7 +14,7 @@ public sealed class TestVolume : StagedStep
     public Input<string> Text { get; set; } = default!;
 
     [Input(DisplayName = "Write", Order = -7, DefaultValue = false,
-        Description = "Whether the text is written first. The first such step creates the claim and its pod.")]
+        Description = "Whether the text is written first. The first such step creates the PVC and its pod.")]
     public Input<bool> Write { get; set; } = new(false);
 
     private protected override async Task<Progress> TestAsync(SelftestScope test)

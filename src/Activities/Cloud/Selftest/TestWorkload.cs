@@ -62,7 +62,7 @@ internal sealed partial class TestWorkload(ClusterScope scope, KubernetesApi api
     {
         var claims = await BoundClaim.ListAsync(scope, api);
         var claim = claims.Find(one => (one.Namespace, one.Name) == (SelftestSpec.Namespace, name))
-            ?? throw new NotYetException($"The claim '{name}' has no volume");
+            ?? throw new NotYetException($"The PVC '{name}' has no volume");
         return $"{VolumePaths.Staging(claim.Volume.String("spec.csi.volumeHandle"))}/globalmount";
     }
 

@@ -42,7 +42,7 @@ internal sealed class StepPreviews(Preview preview, CancellationToken cancellati
 
         if (EmptyInputs.FaultOf(context) is { } empty)
         {
-            GiveUp(step, empty, MissingOutputOf(context));
+            GiveUp(step, empty.Faults[0].Message, MissingOutputOf(context));
             return;
         }
 

@@ -79,7 +79,7 @@ public sealed class DocumentRow
 
 public sealed class AuditRow
 {
-    /// <summary>Counts from 1 without a gap.</summary>
+    /// <summary>Counts from 1 without downtime.</summary>
     public long Id { get; init; }
 
     public string? Cluster { get; init; }

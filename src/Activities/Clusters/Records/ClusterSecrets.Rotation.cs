@@ -9,7 +9,7 @@ public sealed partial class ClusterSecrets
 
     /// <summary>
     /// An audit log names a certificate only by its hash.
-    /// These were issued by the new authority of an open rotation.
+    /// These were issued by the new CA of an open rotation.
     /// </summary>
     private const string Issued = "authorities/issued";
 

@@ -60,7 +60,7 @@ public sealed partial class ClusterSecrets(ISecretStore store, CertificateFactor
         IReadOnlyDictionary<string, byte[]> secrets, string cluster) =>
         secrets.TryGetValue(NameOf(cluster, Encryption), out var keys)
             ? Deserialize<IReadOnlyList<EncryptionKey>>(keys)
-            : throw new SecretException($"The records of cluster '{cluster}' lack its encryption keys.");
+            : throw new SecretException($"The state of cluster '{cluster}' lacks its encryption keys.");
 
     public void SaveEncryptionKeys(string cluster, IReadOnlyList<EncryptionKey> keys) => Save(cluster, Encryption, keys);
 

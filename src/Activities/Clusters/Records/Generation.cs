@@ -70,13 +70,15 @@ internal sealed class OldRecordsException(string cluster, string evidence)
 {
     public string Finding => Describe(cluster, evidence);
 
+    private protected override Cause UsualCause => new Cause.StaleState();
+
     public static string CommandFor(string cluster) => $"backup {cluster} --fetch";
 
-    public static string AdviceFor(string cluster) =>
-        "If another host manages the cluster, use that host. "
-        + $"Otherwise, `masterplan {CommandFor(cluster)}` brings this one up to date.";
+    public static HintedText AdviceFor(string cluster) =>
+        $"If another host manages the cluster, use that host. "
+        + $"Otherwise, {Hint.Of(CommandFor(cluster))} brings this one up to date.";
 
     private static string Describe(string cluster, string evidence) =>
-        $"This host's records of cluster '{cluster}' are behind: {evidence}. "
-        + "Their keys may be outdated, so this host changes neither the cluster nor its bucket.";
+        $"This host's state of cluster '{cluster}' is stale: {evidence}. "
+        + "Its keys may be outdated, so this host changes neither the cluster nor its bucket.";
 }

@@ -14,7 +14,7 @@ internal enum RotationStage
     /// </summary>
     Issue = 2,
 
-    /// <summary>API servers, kubelets and add-ons serve with certificates of the new authority.</summary>
+    /// <summary>API servers, kubelets and add-ons serve with certificates of the new CA.</summary>
     Serve = 3,
 
     /// <summary>Nobody trusts the old keys.</summary>

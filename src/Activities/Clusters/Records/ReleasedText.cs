@@ -70,12 +70,11 @@ internal static partial class ReleasedText
     }
 
     /// <summary>For an incident that was stored without its cause.</summary>
-    public static string ReadCause(string message) => message switch
+    public static Cause ReadCause(string message) => message switch
     {
-        _ when Causes.QuotesFullEtcd(message) => Causes.EtcdFull,
-        _ when message.Contains("its instance was not launched", StringComparison.Ordinal) =>
-            Causes.NotLaunched,
-        _ => Causes.Other,
+        _ when Causes.QuotesFullEtcd(message) => new Cause.EtcdFull(),
+        _ when message.Contains("its instance was not launched", StringComparison.Ordinal) => new Cause.NotLaunched(""),
+        _ => new Cause.Other(),
     };
 
     /// <summary>For the audit entry of a start. A part that it lacks is empty.</summary>

@@ -111,4 +111,7 @@ internal interface IKnowsItsKey
 }
 
 public sealed class SecretException(string message, Exception? inner = null)
-    : MasterplanException(message, isTransient: false, inner, exitCode: 8);
+    : MasterplanException(message, isTransient: false, inner, exitCode: 8)
+{
+    private protected override Cause UsualCause => new Cause.SecretUnreadable();
+}

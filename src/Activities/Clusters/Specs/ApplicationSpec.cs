@@ -30,7 +30,7 @@ public abstract record ApplicationSpec : SpecItem
     [Description("After a change, wait until its Deployments, StatefulSets and DaemonSets are available.")]
     public bool Wait { get; init; } = true;
 
-    [Description("Also delete its CRDs, namespaces, claims, volumes and snapshots when they leave the spec, with all that they hold.")]
+    [Description("Also delete its CRDs, namespaces, PVCs, volumes and snapshots when they leave the spec, with all that they hold.")]
     public bool DeleteData { get; init; }
 
     [Description("Take over a Helm release or objects that exist under the same names, and that Masterplan did not install.")]

@@ -108,7 +108,7 @@ public sealed class ClusterPlan
     internal PlannedNode Spare(string pool, int number) => new(
         $"{Name}-{pool}-spare{number}", NodeRole.Worker, number, pool, Spec.PoolsOfWorkers().First(one => one.Name == pool).Pool, null);
 
-    /// <summary>Null if no spare worker can have this name.</summary>
+    /// <summary>Null if no surge node can have this name.</summary>
     internal PlannedNode? SpareCalled(string name)
     {
         var prefix = $"{Name}-";

@@ -168,8 +168,8 @@ public sealed record BackupSpec
     [OnChange(ChangeEffect.NextUse, ChangedBy.Admin)]
     public string Endpoint { get; init; } = "";
 
-    [Description("The claims that get a snapshot with each full backup. The first matching entry applies. "
-        + "The default is all claims, if the cluster has addOns.volumes.")]
+    [Description("The PVCs that get a snapshot with each full backup. The first matching entry applies. "
+        + "The default is all PVCs, if the cluster has addOns.volumes.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.AdminUnlessDefault)]
     public IReadOnlyList<VolumeBackupSpec> Volumes { get; init; } = [new() { Namespace = VolumeBackupSpec.AllNamespaces }];
 }

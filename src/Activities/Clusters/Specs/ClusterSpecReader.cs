@@ -35,9 +35,10 @@ public static class ClusterSpecReader
             spec = spec with { Network = spec.Network with { Encryption = spec.Network.DefaultEncryption() } };
         if (spec.Name.Length > 0 && name.Length > 0 && spec.Name != name)
             binder.Faults.Add(new("name", $"The file is for cluster '{spec.Name}', the command for '{name}'."));
+        var hasLines = yaml.AsSpan().TrimEnd().ContainsAny('\r', '\n') && !yaml.StartsWith(SpecWriter.Generated, StringComparison.Ordinal);
         return new(spec.Name.Length == 0 ? spec with { Name = name } : spec, binder.Written, binder.Faults)
         {
-            Lines = yaml.AsSpan().TrimEnd().ContainsAny('\r', '\n') ? binder.Lines : [],
+            Lines = hasLines ? binder.Lines : [],
         };
     }
 }
@@ -48,7 +49,7 @@ internal sealed partial record SpecDraft(ClusterSpec Spec, IReadOnlySet<string> 
     private const int MostFaults = 100;
     private const int LongestMessage = 600;
 
-    /// <summary>By path. Empty for a text of one line.</summary>
+    /// <summary>By path. Empty for a text of one line, and for one that Masterplan has written.</summary>
     public Dictionary<string, int> Lines { get; init; } = [];
 
     /// <summary>Throws if there is a fault. A field that could not be read is reported once.</summary>

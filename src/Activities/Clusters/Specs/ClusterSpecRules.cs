@@ -257,7 +257,7 @@ public static class ClusterSpecRules
         if (spec.Maintenance.MaxUnavailable is < 1 or > 100)
             yield return new("maintenance.maxUnavailable", $"{spec.Maintenance.MaxUnavailable} workers are not possible; use 1 to 100.");
         if (spec.Maintenance.MaxSurge is < 0 or > 100)
-            yield return new("maintenance.maxSurge", $"{spec.Maintenance.MaxSurge} spare workers are not possible; use 0 to 100.");
+            yield return new("maintenance.maxSurge", $"{spec.Maintenance.MaxSurge} surge nodes are not possible; use 0 to 100.");
         if (spec.Maintenance.ExtraReplicaMinutes is < 1 or > 45)
             yield return new("maintenance.extraReplicaMinutes",
                 $"{spec.Maintenance.ExtraReplicaMinutes} minutes are not possible; use 1 to 45.");

@@ -35,7 +35,9 @@ public static class ClusterSpecSchema
     internal static IEnumerable<PropertyInfo> Members(Type type) => MembersByType.GetOrAdd(
         type, owner => [.. owner.GetProperties().OrderBy(member => member.DeclaringType == owner)]);
 
-    internal static bool IsSpec(Type type) => type.Namespace == typeof(ClusterSpec).Namespace && type != typeof(SpecTree);
+    /// <summary>True for a section with fields of its own, and false for a value, a list or a free tree.</summary>
+    internal static bool IsSpec(Type type) =>
+        type.Assembly == typeof(ClusterSpec).Assembly && type != typeof(SpecTree) && !type.IsAssignableTo(typeof(IEnumerable));
 
     private static JsonObject Describe(object defaults)
     {

@@ -9,6 +9,9 @@ public static class SpecWriter
     private static readonly ISerializer Serializer =
         new SerializerBuilder().WithQuotingNecessaryStrings(quoteYaml1_1Strings: true).WithIndentedSequences().DisableAliases().Build();
 
+    /// <summary>Begins a text that no user has, so a fault in it cites no line.</summary>
+    internal const string Generated = "# Written by `masterplan apply` for one of its steps.\n";
+
     /// <summary>Every field but the cluster's name, so that the text also serves for another cluster.</summary>
     public static string Write(ClusterSpec spec)
     {

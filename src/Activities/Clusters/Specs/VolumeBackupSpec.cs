@@ -7,17 +7,17 @@ public sealed record VolumeBackupSpec : SpecItem
 {
     internal const string AllNamespaces = "*";
 
-    [Description("The claims' namespace, or '*' for all. With labels, it may be left out.")]
+    [Description("The PVCs' namespace, or '*' for all. With labels, it may be left out.")]
     public string Namespace { get; init; } = "";
 
-    [Description("Labels that a claim must have, all of them.")]
+    [Description("Labels that a PVC must have, all of them.")]
     public IReadOnlyDictionary<string, string> Labels { get; init; } = new Dictionary<string, string>();
 
-    [Description("A program and its arguments. It runs before the snapshot, in a pod that uses the claim.")]
+    [Description("A program and its arguments. It runs before the snapshot, in a pod that uses the PVC.")]
     [Multiline]
     public IReadOnlyList<string> Command { get; init; } = [];
 
-    [Description("The container that runs the command. Empty takes the first that mounts the claim.")]
+    [Description("The container that runs the command. Empty takes the first that mounts the PVC.")]
     public string Container { get; init; } = "";
 
     public override string Identity()
@@ -42,7 +42,7 @@ public sealed record VolumeBackupSpec : SpecItem
             foreach (var fault in entry.FaultsOfChoice().Concat(entry.FaultsOfCommand()))
                 yield return fault with { Path = $"{path}.{fault.Path}" };
             if (spec.Backup.Volumes.Take(index).Any(entry.IsHiddenBy))
-                yield return new(path, "An earlier entry matches all its claims. Move it up, or remove it.");
+                yield return new(path, "An earlier entry matches all its PVCs. Move it up, or remove it.");
         }
     }
 

@@ -76,7 +76,7 @@ internal sealed class Compaction(ClusterScope scope, INode node, EtcdCluster clu
     {
         var (seen, health) = await ObserveAsync();
         if (!health.HasQuorum)
-            return Progress.NotYet($"{cluster.Id}-etcd has no quorum: {health.Summary}");
+            return Progress.NotYet(new Cause.EtcdUnhealthy(), $"{cluster.Id}-etcd has no quorum: {health.Summary}");
         await CompactAsync(seen);
         var isFull = seen.Alarms.Any(Defragmentation.IsNoSpace);
         (seen, health) = await ObserveAsync();
@@ -96,7 +96,7 @@ internal sealed class Compaction(ClusterScope scope, INode node, EtcdCluster clu
         if (isFull)
             await DisarmAsync(health);
         if (health.IsNearlyFull)
-            Warn(EtcdHealth.Naming(scope.Cluster, EtcdHealth.NearlyFullText(cluster.Id)));
+            Warn($"{EtcdHealth.NearlyFullText(cluster.Id)} Then run `masterplan compact {scope.Cluster}`, which returns the space.");
         return Progress.Done;
     }
 

@@ -210,7 +210,10 @@ public sealed class EtcdCtl(INode node, EtcdCluster cluster, IReadOnlyList<KeyVa
 }
 
 public sealed class EtcdException(string message, bool isTransient, Exception? inner = null)
-    : MasterplanException(message, isTransient, inner, exitCode: 6);
+    : MasterplanException(message, isTransient, inner, exitCode: 6)
+{
+    private protected override Cause UsualCause => new Cause.EtcdUnhealthy();
+}
 
 // A member that has never started has its peer address as name. Status is null if it did not answer. The id is hexadecimal, as in etcdctl.
 public sealed record EtcdMember(string Name, bool IsLearner, EtcdMemberStatus? Status, string Id = "", string PeerUrl = "")

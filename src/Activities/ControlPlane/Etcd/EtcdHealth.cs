@@ -20,8 +20,7 @@ internal static class EtcdObserver
     public static async Task<EtcdHealth> ObserveAsync(ClusterScope scope, EtcdCluster cluster, INode? held = null, string? except = null)
     {
         var masters = await scope.MasterAddressesAsync();
-        var health = await ObserveAsync(cluster, masters, name => scope.OpenAsync(name), held, except, scope.CancellationToken);
-        return health with { Summary = EtcdHealth.Naming(scope.Cluster, health.Summary) };
+        return await ObserveAsync(cluster, masters, name => scope.OpenAsync(name), held, except, scope.CancellationToken);
     }
 
     /// <summary>
@@ -35,10 +34,9 @@ internal static class EtcdObserver
         if (masters.Count == 0)
             return new(HasQuorum: false, AllHealthy: false, "no master has an address", Size: 0, Leader: null);
 
-        var health = await AskInOrderAsync(
+        return await AskInOrderAsync(
             cluster, masters, name => scope.OpenAsync(name), held: null,
             seen => EtcdVerdict.JudgeRest(seen, leaving, isRemoved), scope.CancellationToken);
-        return health with { Summary = EtcdHealth.Naming(scope.Cluster, health.Summary) };
     }
 
     public static Task<EtcdHealth> ObserveAsync(EtcdCluster cluster, IReadOnlyList<KeyValuePair<string, string>> masters,
@@ -89,12 +87,8 @@ public sealed record EtcdHealth(bool HasQuorum, bool AllHealthy, string Summary,
 
     public override int GetHashCode() => Verdict.GetHashCode();
 
-    /// <summary>Puts the cluster's name into the commands of a text about etcd.</summary>
-    internal static string Naming(string cluster, string text) => text.Replace(" NAME`", $" {cluster}`", StringComparison.Ordinal);
-
-    public static string NearlyFullText(string cluster) =>
-        $"{cluster}-etcd is nearly full and will refuse changes. Delete objects that nobody needs. "
-            + "Then run `masterplan compact NAME`, which returns the space.";
+    public static string NearlyFullText(string id) =>
+        $"{id}-etcd is nearly full and will refuse changes. Delete objects that nobody needs.";
 }
 
 /// <summary>The rule of the majority is kubeadm's.</summary>
@@ -177,7 +171,7 @@ public static class EtcdVerdict
     private static string InWords(string alarm, EtcdObservation observation)
     {
         if (Defragmentation.IsNoSpace(alarm))
-            return "it is full (NOSPACE), and refuses changes until you run `masterplan compact NAME`";
+            return "it is full (NOSPACE), and refuses changes until it is compacted";
         if (alarm.Trim().Split(':', ' ') is not [_, var id, _, "CORRUPT"])
             return $"it has the alarm {alarm.Trim()}";
 

@@ -84,8 +84,7 @@ internal static class LostMasters
         if (health.HasQuorum && !health.Healthy.Contains(replaced) && others.All(health.Healthy.Contains))
             return new(IsFinal: true, Progress.Done);
 
-        var summary = EtcdHealth.Naming(scope.Cluster, health.Summary);
-        return new(IsFinal: !hasAddress, Progress.NotYet($"{cluster.Id}-etcd: {summary}"));
+        return new(IsFinal: !hasAddress, Progress.NotYet(new Cause.EtcdUnhealthy(), $"{cluster.Id}-etcd: {health.Summary}"));
     }
 
     public static async Task<bool> HasDataAsync(ClusterScope scope, string master)

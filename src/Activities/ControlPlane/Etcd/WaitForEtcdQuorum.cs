@@ -51,6 +51,7 @@ public sealed class WaitForEtcdQuorum : ClusterActivity, IPreviewed, ISafeguard
         if (isHealthyEnough)
             return Progress.Done;
 
-        return Progress.NotYet($"{cluster.Id}-etcd: {health.Summary}");
+        var cause = needsAll ? Cause.AllMasters : new Cause.EtcdUnhealthy();
+        return Progress.NotYet(cause, $"{cluster.Id}-etcd: {health.Summary}");
     }
 }

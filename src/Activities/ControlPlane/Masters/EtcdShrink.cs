@@ -43,9 +43,6 @@ internal abstract record EtcdShrink
         var addresses = held.MasterAddresses(scope.Plan);
         var seen = await new EtcdCtl(node, cluster, addresses).ObserveAsync(scope.CancellationToken);
         var next = Next(seen, masters);
-        if (next is Wait(var why))
-            next = new Wait(EtcdHealth.Naming(scope.Cluster, why));
-
         IReadOnlyList<string> asked = next is MoveLeader move ? [move.From.Name] : masters.Staying;
         return (next, new(node, cluster, [.. addresses.Where(master => asked.Contains(master.Key))]));
     }

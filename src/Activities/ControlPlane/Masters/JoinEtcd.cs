@@ -56,7 +56,7 @@ public sealed class JoinEtcd : NodeActivity, IPreviewed, IOnlyChanges
             if (next is not EtcdJoin.Start start)
             {
                 var why = (next as EtcdJoin.Wait)?.Why ?? "a member is being changed";
-                return Progress.NotYet($"Master '{name}' joins {cluster.Id}-etcd: {EtcdHealth.Naming(scope.Cluster, why)}");
+                return Progress.NotYet(new Cause.EtcdUnhealthy(), $"Master '{name}' joins {cluster.Id}-etcd: {why}");
             }
 
             joined[cluster.Id] = start.InitialCluster;
@@ -189,9 +189,9 @@ public sealed class JoinEtcd : NodeActivity, IPreviewed, IOnlyChanges
             if (member is { IsLearner: false })
                 continue;
             if (member is null || leader.Count == 0)
-                return Progress.NotYet($"{cluster.Id}-etcd on '{node.Name}' is starting");
+                return Progress.NotReady(node.Name, $"{cluster.Id}-etcd on '{node.Name}' is starting");
             if (!await new EtcdCtl(node, cluster, leader).PromoteMemberAsync(member.Id, scope.CancellationToken))
-                return Progress.NotYet($"{cluster.Id}-etcd on '{node.Name}' copies its data");
+                return Progress.NotReady(node.Name, $"{cluster.Id}-etcd on '{node.Name}' copies its data");
         }
 
         return null;

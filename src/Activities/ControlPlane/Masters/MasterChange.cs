@@ -23,15 +23,20 @@ internal sealed class MasterChange(ClusterScope scope, string name)
         if (holding.Owner == Turn)
             return null;
 
-        return Progress.NotYet(
-            $"Node '{name}' waits for the disruption lock, which run '{holding.Owner}' holds for {holding.Purpose}");
+        if (DisruptionLock.RunOf(holding.Owner) == scope.Run)
+            return Progress.NotYet($"Node '{name}' waits until this run has finished with another master");
+
+        return holding.Wait();
     }
 
     public Task EndTurnAsync() => scope.DisruptionLock.ReleaseAsync(scope.Cluster, Turn, scope.CancellationToken);
 
     /// <summary>Null unless another run has drained another master.</summary>
-    public async Task<Progress?> WaitForDrainedAsync() =>
-        await scope.AskAsync(new Request.RestartMaster(scope.Run, name)) is { Refusal: { } drained } ? Progress.NotYet(drained) : null;
+    public async Task<Progress?> WaitForDrainedAsync()
+    {
+        var verdict = await scope.AskAsync(new Request.RestartMaster(scope.Run, name));
+        return verdict.Refusal is null ? null : Progress.NotYet(new Cause.RunInTheWay(), verdict.Refusal);
+    }
 
     /// <summary>Null if no other master is drained, and all members of both etcd clusters are healthy, as seen from this node.</summary>
     public async Task<Progress?> WaitForOthersAsync(INode? node = null)
@@ -44,6 +49,6 @@ internal sealed class MasterChange(ClusterScope scope, string name)
             return null;
 
         var text = string.Join("; ", faults);
-        return Progress.NotYet($"Node '{name}' waits to be changed until every etcd member is healthy: {text}");
+        return Progress.NotYet(Cause.AllMasters, $"Node '{name}' waits to be changed until every etcd member is healthy: {text}");
     }
 }

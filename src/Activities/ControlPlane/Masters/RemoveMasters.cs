@@ -22,7 +22,7 @@ public sealed class RemoveMasters : MasterRemovalActivity, IPreviewed, IOnlyChan
 
         var holding = await scope.TakeLockAsync(scope.Run, "the removal of masters");
         if (holding.Owner != scope.Run)
-            return Progress.NotYet($"Run '{holding.Owner}' holds the disruption lock, for {holding.Purpose}");
+            return holding.Wait();
 
         var lowered = await LoweredAsync(scope, masters);
         ControlPlaneReservation.Take(scope.Service<ReservationBook>(), scope.Cluster, scope.Run);
@@ -80,7 +80,7 @@ public sealed class RemoveMasters : MasterRemovalActivity, IPreviewed, IOnlyChan
                     var news = $"'{heir.Name}' becomes the leader of {cluster.Id}-etcd";
                     return Progress.NotYet(news, TimeSpan.FromSeconds(1));
                 case EtcdShrink.Wait wait:
-                    return Progress.NotYet($"{cluster.Id}-etcd: {wait.Why}");
+                    return Progress.NotYet(new Cause.EtcdUnhealthy(), $"{cluster.Id}-etcd: {wait.Why}");
                 default:
                     return null;
             }

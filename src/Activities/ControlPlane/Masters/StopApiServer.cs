@@ -67,6 +67,6 @@ public sealed class StopApiServer : NodeActivity, IPreviewed, IDisruptsNode
         if (inactive.Count > 0)
             return Progress.Done;
 
-        return Progress.NotYet($"The API server of '{name}' is stopping");
+        return Progress.NotReady(name, $"The API server of '{name}' is stopping");
     }
 }

@@ -22,7 +22,7 @@ public sealed class WaitForStayingMasters : MasterRemovalActivity, IPreviewed, I
         {
             var (next, _) = await EtcdShrink.ObserveAsync(scope, node, cluster, masters);
             if (next is EtcdShrink.Wait wait)
-                return Progress.NotYet($"{cluster.Id}-etcd: {wait.Why}");
+                return Progress.NotYet(new Cause.EtcdUnhealthy(), $"{cluster.Id}-etcd: {wait.Why}");
         }
 
         var clients = scope.Service<IKubernetesClients>();

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Masterplan.Activities.Nodes.Programs;
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Health.Findings;
 
@@ -24,6 +25,14 @@ internal sealed record Condition(string Key, string Part, string? Node = null)
 
     /// <summary>The remedies in sentences.</summary>
     public string Advice { get; init; } = "";
+
+    /// <summary>The same sentences, with their commands as data. Null if they have none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<TextPart>? AdviceParts { get; init; }
+
+    /// <summary>For a machine that is stopped, deleted or silent: the cause of every step that waits for it.</summary>
+    [JsonIgnore]
+    public Steps.Cause.OfNode? Loss { get; init; }
 
     public IReadOnlyList<Remedy> Remedies { get; init; } = [];
 
@@ -54,6 +63,10 @@ internal sealed record Condition(string Key, string Part, string? Node = null)
     [JsonIgnore]
     public bool IsNeverIntended { get; init; }
 
+    /// <summary>The node that was too slow for this part to be tested. All such conditions of a node make one finding.</summary>
+    [JsonIgnore]
+    public string? SlowNode { get; init; }
+
     /// <summary>The nodes that the cause names.</summary>
     [JsonIgnore]
     public IReadOnlyList<string> Nodes { get => field ?? (Node is null ? [] : [Node]); init; }
@@ -67,7 +80,13 @@ internal sealed record Condition(string Key, string Part, string? Node = null)
     public string? Alert { get; init; }
 
     [JsonIgnore]
-    public string Text => $"{Cause} {Advice}".TrimEnd();
+    public string Text => $"{Cause} {Advice}".Trim();
+
+    [JsonIgnore]
+    public HintedText HintedAdvice => AdviceParts is null ? Advice : new HintedText(AdviceParts);
+
+    [JsonIgnore]
+    public HintedText Hinted => HintedText.Join(" ", Cause, HintedAdvice);
 
     [JsonIgnore]
     public bool IsTrue => State == ConditionState.True;
@@ -102,12 +121,16 @@ internal sealed record Condition(string Key, string Part, string? Node = null)
     public Condition Lacks(ProgramFault fault) =>
         this with { IsUntestable = true, ExplainedBy = KeyOfProgram(fault.Program, Node!) };
 
-    public Condition Advise(string advice, params IReadOnlyList<Remedy> remedies) =>
-        this with { Advice = advice, Remedies = remedies };
+    public Condition Advise(HintedText advice, params IReadOnlyList<Remedy> remedies) =>
+        this with { Advice = $"{advice}", AdviceParts = advice.Hints.Any() ? advice.Parts : null, Remedies = remedies };
+
+    /// <summary>Adds a sentence, and the remedies that it names.</summary>
+    public Condition AdviseAlso(HintedText advice, params IReadOnlyList<Remedy> remedies) =>
+        Advise(HintedText.Join(" ", HintedAdvice, advice), [.. Remedies, .. remedies]);
 
     /// <summary>Advises one command. The effect completes its sentence, as in "restarts it".</summary>
     public Condition AdviseCommand(string command, string effect, string when = Remedy.Always) =>
-        Advise($"`masterplan {command}` {effect}.", Remedy.Run(when, command));
+        Advise($"{Hint.Of(command)} {effect}.", Remedy.Run(when, command));
 }
 
 [JsonConverter(typeof(JsonStringEnumConverter<ConditionState>))]

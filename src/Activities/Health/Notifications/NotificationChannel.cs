@@ -116,4 +116,7 @@ public interface INotificationSender
 }
 
 /// <summary>The message never contains a channel's address.</summary>
-public sealed class NotificationException(string message) : MasterplanException(message, isTransient: true, exitCode: 1);
+public sealed class NotificationException(string message) : MasterplanException(message, isTransient: true, exitCode: 1)
+{
+    private protected override Cause UsualCause => new Cause.NotificationFails();
+}

@@ -98,8 +98,14 @@ public sealed record Remedy(string When, string? ByHand, IReadOnlyList<IReadOnly
     [Description("an address or a port of a node has two holders")]
     internal const string HeldTwice = "held-twice";
 
-    [Description("a claim has no volume")]
+    [Description("a PVC has no volume")]
     internal const string ClaimIsUnbound = "claim-is-unbound";
+
+    [Description("an Ingress, a route or a Service refers to something that is missing or wrong")]
+    internal const string ObjectIsUnserved = "object-is-unserved";
+
+    [Description("an admission policy cannot be evaluated")]
+    internal const string PolicyIsBroken = "policy-is-broken";
 
     public static Remedy StartMachine { get; } = Work(MachineStopped, "Start the instance in Exoscale's portal.");
 
@@ -126,8 +132,4 @@ public sealed record Remedy(string When, string? ByHand, IReadOnlyList<IReadOnly
     /// <summary>Spaces separate the arguments of each command.</summary>
     public static Remedy Run(string when, params IEnumerable<string> commands) =>
         new(when, null, [.. commands.Select(command => command.Split(' '))]);
-
-    /// <summary>Fills in a word in capitals.</summary>
-    public Remedy With(string word, string value) =>
-        this with { Commands = [.. Commands.Select(command => command.Select(argument => argument == word ? value : argument).ToList())] };
 }

@@ -7,17 +7,17 @@ namespace Masterplan.Activities.Repair;
 /// <summary>Says in the finding of a failed node whether its repair is coming, and when.</summary>
 internal static class ComingRepair
 {
-    public static Condition AddTo(Condition finding, ClusterSnapshot snapshot, RepairRecord record)
+    public static Condition AddTo(Condition finding, ClusterSnapshot snapshot, RepairRecord record, bool isPaused)
     {
         if (finding is not { IsOfFailedNode: true, IsFalse: true, IsFinding: true, Node: not null } || snapshot.Nodes.Value is null)
             return finding;
 
-        var sentence = Describe(snapshot, record, finding.Node);
-        return sentence is null ? finding : finding with { Advice = $"{finding.Advice} {sentence}".TrimStart() };
+        var sentence = Describe(snapshot, record, finding.Node, isPaused);
+        return sentence is null ? finding : finding.AdviseAlso(sentence);
     }
 
     /// <summary>Null if the spec asks for no repair of this node, or one is under way.</summary>
-    private static string? Describe(ClusterSnapshot snapshot, RepairRecord record, string node)
+    private static string? Describe(ClusterSnapshot snapshot, RepairRecord record, string node, bool isPaused)
     {
         var spec = snapshot.Plan.Spec;
         var failed = FailedNodes.Of(snapshot.Built, snapshot.Nodes.Value!.Values);
@@ -25,6 +25,8 @@ internal static class ComingRepair
         var isRepaired = isMaster ? MasterRepairPolicy.IsOn(spec) && snapshot.IsLost(node) : spec.Repair.Enabled;
         if (!isRepaired || record.Current?.Node == node || record.Master?.Node == node)
             return null;
+        if (isPaused)
+            return "No automatic repair is coming, because the schedule of repairs is paused or retracted.";
         if (ObstacleOf(snapshot, record, failed, node) is { } obstacle)
             return $"No automatic repair is coming, because {obstacle}.";
 

@@ -32,7 +32,7 @@ public sealed class ReleasePods : NodeActivity, IPreviewed, IOnlyChanges
 
         var attachments = await api.ItemsAsync("/apis/storage.k8s.io/v1/volumeattachments", scope.CancellationToken);
         return attachments.Any(attachment => $"{attachment["spec"]?["nodeName"]}" == name)
-            ? Progress.NotYet($"The volumes of '{name}' are being detached")
+            ? Progress.NotYet(new Cause.CloudRefuses(), $"The volumes of '{name}' are being detached")
             : Progress.Done;
     }
 

@@ -9,6 +9,6 @@ public sealed class WaitForRecovery : NodeActivity
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name) =>
         await new BrokenWorker(scope, name).WhyNotReadyAsync() is { } why
-            ? Progress.NotYet($"Node '{name}' is not Ready: {why}")
+            ? Progress.NotReady(name, $"Node '{name}' is not Ready: {why}")
             : Progress.Done;
 }

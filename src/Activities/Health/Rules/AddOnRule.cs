@@ -3,6 +3,7 @@ using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Steps;
 
 [assembly: HealthRule(typeof(AddOnRule), rank: 50)]
 
@@ -65,8 +66,8 @@ internal sealed class AddOnRule : IHealthRule
             return fault.Advise(Raise, Remedy.Work(Remedy.Always, Raise));
         }
 
-        var advice = "`kubectl describe pod` shows more. "
-            + $"`masterplan {bootstrap}` restores the fields that Masterplan sets, except changed resources.";
+        HintedText advice = $"`kubectl describe pod` shows more. "
+            + $"{Hint.Of(bootstrap)} restores the fields that Masterplan sets, except changed resources.";
         return fault.Advise(advice, Remedy.Run(Remedy.FilesDiffer, bootstrap));
     }
 
@@ -83,8 +84,8 @@ internal sealed class AddOnRule : IHealthRule
             return addOn.Holds();
 
         // Adding workers scales only CoreDNS. People may also choose the number of replicas, and a bootstrap keeps it.
-        var advice = $"After you have added workers, `masterplan bootstrap {snapshot.Cluster}` adds the missing replicas. "
-            + "It keeps a number that you have set with `kubectl scale`.";
+        HintedText advice = $"After you have added workers, {new Hint("bootstrap", snapshot.Cluster)} adds the missing replicas. "
+            + $"It keeps a number that you have set with `kubectl scale`.";
         return care
             .Fails("An add-on is scaled down", $"{live.Title} is scaled to {live.Wanted} of its {expected.Wanted} replicas.")
             .Advise(advice);

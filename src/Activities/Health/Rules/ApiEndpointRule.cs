@@ -24,7 +24,7 @@ internal sealed class ApiEndpointRule : IHealthRule
         if (snapshot.Drift.IsBesideRun)
             return [endpoints.Uncompared("An unfinished run may change the masters.")];
         if (snapshot.Drift.ApiSlices.Value is not { } slices)
-            return [endpoints.Uncompared(snapshot.Drift.ApiSlices.Reason)];
+            return [endpoints.Uncompared(snapshot.Drift.ApiSlices)];
 
         // A removed master has left the spec before its machine is deleted.
         var masters = snapshot.Held

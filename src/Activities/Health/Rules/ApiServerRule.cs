@@ -33,6 +33,9 @@ internal sealed class ApiServerRule : IHealthRule
 
         // Unless its kubelet agrees, the server may only be slow, or out of this host's reach.
         var isConfirmed = snapshot.UnreadyStaticPods.Value?.Contains($"{StaticPods.ApiServer}-{master}") == true;
+        if (!isConfirmed && snapshot.IsUnanswered(master))
+            return server with { SlowNode = master };
+
         var restart = isConfirmed ? NodeRemedies.RestartPod(snapshot, master, StaticPods.ApiServer) : null;
         return NodeRemedies.Prepend(server, restart, "restarts it");
     }

@@ -3,6 +3,7 @@ using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Pki;
+using Masterplan.Activities.Steps;
 
 [assembly: HealthRule(typeof(AuthorityRule), rank: 80)]
 
@@ -22,9 +23,9 @@ internal sealed class AuthorityRule : IHealthRule
             return [authorities.Holds()];
 
         var (begin, complete) = ($"rotate {snapshot.Cluster}", $"rotate {snapshot.Cluster} --complete");
-        var cause = $"The cluster's authorities expire on {end.UtcDateTime:yyyy-MM-dd}.";
-        var advice = $"Run `masterplan {begin}`, hand out new kubeconfigs, and run `masterplan {complete}`.";
+        var cause = $"The cluster's CAs expire on {end.UtcDateTime:yyyy-MM-dd}.";
+        HintedText advice = $"Run {Hint.Of(begin)}, hand out new kubeconfigs, and run {Hint.Of(complete)}.";
         var remedy = Remedy.Run(Remedy.Always, begin, complete);
-        return [authorities.Fails("The authorities are in their last year", cause).Advise(advice, remedy)];
+        return [authorities.Fails("The CAs are in their last year", cause).Advise(advice, remedy)];
     }
 }

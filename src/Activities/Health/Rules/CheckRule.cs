@@ -2,6 +2,7 @@ using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 
 [assembly: HealthRule(typeof(CheckRule), rank: 70)]
 
@@ -24,7 +25,8 @@ internal sealed class CheckRule : IHealthRule
         if (snapshot.Jobs is not { } jobs)
             yield break;
 
-        var advice = $"That was at {jobs.At.UtcDateTime:yyyy-MM-dd HH:mm} UTC. `masterplan health {snapshot.Cluster}` runs it again.";
+        var again = new Hint("health", snapshot.Cluster);
+        HintedText advice = $"That was at {jobs.At.UtcDateTime:yyyy-MM-dd HH:mm} UTC. {again} runs it again.";
         foreach (var job in health.Jobs.Select(check => Of(check, jobs.Problems)))
             yield return job.IsTrue ? job : job.Advise(advice);
     }

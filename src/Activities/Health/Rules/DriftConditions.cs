@@ -1,4 +1,6 @@
 using Masterplan.Activities.Health.Findings;
+using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Scopes;
 
 namespace Masterplan.Activities.Health.Rules;
 
@@ -24,6 +26,17 @@ internal static class DriftConditions
     /// </summary>
     public static Condition Uncompared(this Condition subject, string reason) =>
         subject.AsCare().Unknown(reason);
+
+    /// <summary>An error of the cluster is a finding, whereas silence has the finding of the part that does not answer.</summary>
+    public static Condition Uncompared<T>(this Condition subject, Observed<T> reading)
+        where T : class
+    {
+        if (!reading.IsError)
+            return subject.Uncompared(reading.Reason);
+
+        const string Work = "Remove the cause that the error names. The API server's log shows more.";
+        return subject.Fails("The cluster answers with an error", reading.Reason).Advise(Work, Remedy.Work(Remedy.Always, Work));
+    }
 
     public static string Names(IReadOnlyCollection<string> names)
     {

@@ -4,6 +4,7 @@ using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Steps;
 
 [assembly: HealthRule(typeof(EtcdRule), rank: 30)]
 
@@ -61,12 +62,11 @@ internal sealed class EtcdRule : IHealthRule
         if (!etcd.Health.IsNearlyFull && !etcd.HasAlarm)
             return space.Holds();
 
-        var compact = Remedy.Run(Remedy.Always, $"compact {cluster}");
+        var compact = $"compact {cluster}";
         if (etcd.HasAlarm)
-            return space.Fails("etcd does not accept changes", summary) with { IsGrave = true, Remedies = [compact] };
+            return (space with { IsGrave = true }).Fails("etcd does not accept changes", summary).AdviseCommand(compact, "compacts it");
 
-        var cause = EtcdHealth.Naming(cluster, EtcdHealth.NearlyFullText(id));
-        return space.Fails("etcd is nearly full", cause) with { Remedies = [compact] };
+        return space.Fails("etcd is nearly full", EtcdHealth.NearlyFullText(id)).AdviseCommand(compact, "then returns the space");
     }
 
     private static Condition OfQuorum(ClusterSnapshot snapshot, string id, EtcdReading etcd, string? alarm)
@@ -154,7 +154,7 @@ internal sealed class EtcdRule : IHealthRule
         const string Work = "End the process that holds the port.";
         return (member with { IsNeverIntended = true })
             .Fails("A port of etcd is busy", string.Join(' ', ports.Select(port => port.Text)))
-            .Advise($"{Work} `masterplan ssh {cluster} {member.Node}` logs in to the node.", Remedy.Work(Remedy.UnitFailed, Work));
+            .Advise($"{Work} {new Hint("ssh", cluster, member.Node!)} logs in to the node.", Remedy.Work(Remedy.UnitFailed, Work));
     }
 
     /// <summary>A reboot is advised only if neither etcd cluster needs the master for its quorum.</summary>
@@ -173,7 +173,7 @@ internal sealed class EtcdRule : IHealthRule
     }
 
     private static Condition Restore(Condition condition, string cluster, string id, string master) => condition.Advise(
-        $"`masterplan logs {cluster} {master} {id}-etcd` shows why. `masterplan bootstrap {cluster}` restores its files and starts it.",
+        $"{new Hint("logs", cluster, master, $"{id}-etcd")} shows why. {new Hint("bootstrap", cluster)} restores its files and starts it.",
         Remedy.RepairUnit,
         Remedy.Run(Remedy.FilesDiffer, $"bootstrap {cluster}"));
 

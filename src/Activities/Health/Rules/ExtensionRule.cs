@@ -4,6 +4,7 @@ using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Kubernetes.Admission;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Steps;
 
 [assembly: HealthRule(typeof(ExtensionRule), rank: 55)]
 
@@ -50,7 +51,7 @@ internal sealed class ExtensionRule : IHealthRule
             return condition.Fails("A webhook refuses requests", webhook.Text);
 
         // A resource stops no gate, and a restore has to pass one before it enforces its webhooks.
-        var advice = $"Once the backend is ready, `masterplan bootstrap {cluster}` sets 'Fail' again.";
+        HintedText advice = $"Once the backend is ready, {new Hint("bootstrap", cluster)} sets 'Fail' again.";
         return (condition with { Kind = ConditionKind.Resource })
             .Fails("A webhook is not enforced", webhook.Text)
             .Advise(advice, repair, Remedy.Run(Remedy.FilesDiffer, $"bootstrap {cluster}"));

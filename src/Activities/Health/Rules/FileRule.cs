@@ -2,6 +2,7 @@ using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Steps;
 
 [assembly: HealthRule(typeof(FileRule), rank: 42)]
 
@@ -28,14 +29,14 @@ internal sealed class FileRule : IHealthRule
 
         var isHalfway = snapshot.Drift.IsBesideRun || snapshot.Upgrade is { IsUnfinished: true };
         if (paths.Count == 0 || (isHalfway && !changed.IsDamage))
-            return files.Uncompared($"Another finding or an unfinished run explains the files of '{node}'.");
+            return files.Uncompared($"The files of '{node}' are not compared until its other finding or the unfinished run has ended.");
 
-        var cause = $"'{node}' differs from the spec and the records in {DriftConditions.Names(paths)}.";
+        var cause = $"'{node}' differs from the spec and Masterplan's state in {DriftConditions.Names(paths)}.";
         if (!changed.IsDamage)
         {
             return files.AsCare()
                 .Fails("A node has other files", cause)
-                .Advise($"`masterplan plan {snapshot.Cluster}` shows what a bootstrap would change.");
+                .Advise($"{new Hint("plan", snapshot.Cluster)} shows what a bootstrap would change.");
         }
 
         if (paths.Exists(SharedKeys.Paths.Contains))

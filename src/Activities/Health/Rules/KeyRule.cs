@@ -25,7 +25,7 @@ internal sealed class KeyRule : IHealthRule
 
         var files = string.Join(", ", paths);
         var cause =
-            $"Master '{master}' is damaged: it differs from the records and the other masters in {files}.";
+            $"Master '{master}' is damaged: it differs from Masterplan's state and the other masters in {files}.";
         return (keys with { Breaks = Effects.OfKeys })
             .Fails("A master has damaged keys", cause)
             .AdviseCommand($"bootstrap {cluster}", "repairs it");

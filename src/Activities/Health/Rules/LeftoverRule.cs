@@ -4,6 +4,7 @@ using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Steps;
 
 [assembly: HealthRule(typeof(LeftoverRule), rank: 15)]
 
@@ -38,7 +39,7 @@ internal sealed class LeftoverRule : IHealthRule
             return BesideHaltedRestore(condition, $"runs cancel {replacer.Id}", command);
 
         return (condition with { ExplainedBy = replacer?.Id })
-            .Advise($"Run `masterplan {command}`.", Remedy.Run(Remedy.Always, command));
+            .Advise($"Run {Hint.Of(command)}.", Remedy.Run(Remedy.Always, command));
 
         bool MayReplace(ActiveRun run) => run.Footprint.Reach switch
         {
@@ -51,8 +52,8 @@ internal sealed class LeftoverRule : IHealthRule
     /// <summary>A restore needs every master, and replaces none that dies after its launch.</summary>
     private static Condition BesideHaltedRestore(Condition condition, string cancel, string recover) =>
         condition.Advise(
-            "That run can continue once every master answers. "
-            + $"If one is lost, run `masterplan {cancel}`, then `masterplan {recover}`.",
+            $"That run can continue once every master answers. "
+            + $"If one is lost, run {Hint.Of(cancel)}, then {Hint.Of(recover)}.",
             Remedy.StartMachine,
             Remedy.RestartMachine,
             Remedy.Run(Remedy.MasterLost, cancel, recover),

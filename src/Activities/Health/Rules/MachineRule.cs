@@ -7,6 +7,7 @@ using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Steps;
 
 [assembly: HealthRule(typeof(MachineRule), rank: 10)]
 
@@ -46,7 +47,7 @@ internal sealed class MachineRule : IHealthRule
             else if (snapshot.FactsOf(node) is not null)
                 yield return Of(node).Holds();
             else if (lost.Contains(node))
-                yield return HangingMaster(snapshot, node, isAlone: lost.Count == 1) with { ExplainedBy = quorum?.Key };
+                yield return Explained(HangingMaster(snapshot, node, isAlone: lost.Count == 1), quorum);
             else if (snapshot.IsSilent(node) && snapshot.Nodes.Value is not null)
                 yield return Hanging(node, "A worker does not answer");
             else
@@ -55,6 +56,10 @@ internal sealed class MachineRule : IHealthRule
     }
 
     private static Condition Of(string node) => new(KeyOf(node), "machine", node) { Kind = ConditionKind.Machine };
+
+    /// <summary>If the quorum is unknown, the master may only be out of this host's reach.</summary>
+    private static Condition Explained(Condition master, Condition? quorum) =>
+        master with { ExplainedBy = quorum?.Key, Loss = quorum is { IsUnknown: true } ? null : master.Loss };
 
     private static Condition? OfQuorum(ClusterSnapshot snapshot, List<string> lost)
     {
@@ -81,8 +86,8 @@ internal sealed class MachineRule : IHealthRule
         quorum = quorum.Fails("Too many masters are away", cause);
         if (isRestoring)
         {
-            var advice = "Start or restart the instances in Exoscale's portal. "
-                + $"If they are lost, delete them there and run `masterplan restore {cluster}`.";
+            HintedText advice = $"Start or restart the instances in Exoscale's portal. "
+                + $"If they are lost, delete them there and run {new Hint("restore", cluster)}.";
             return quorum.Advise(advice, Remedy.OfLostMasters(cluster, hasLostQuorum ? Remedy.MostMastersLost : Remedy.MasterLost));
         }
 
@@ -90,7 +95,7 @@ internal sealed class MachineRule : IHealthRule
         if (lost.Count == snapshot.Plan.Masters.Count && !areAllSilent)
             remedies.Insert(2, Remedy.DeleteMachine(Remedy.MostMastersLost));
 
-        return quorum.Advise($"`masterplan recover {cluster}` starts or replaces them, and keeps the newest data.", remedies);
+        return quorum.Advise($"{new Hint("recover", cluster)} starts or replaces them, and keeps the newest data.", remedies);
     }
 
     /// <summary>A removal stops the API servers of the masters that leave, and a replacement needs one.</summary>
@@ -107,7 +112,7 @@ internal sealed class MachineRule : IHealthRule
         return OfMasters(lost)
             .Fails("No API server is left", $"The cluster has no API server without {names}.")
             .Advise(
-                $"`masterplan {command}` starts or replaces what is away, and keeps the newest data.",
+                $"{Hint.Of(command)} starts or replaces what is away, and keeps the newest data.",
                 Remedy.StartMachine,
                 Remedy.RestartMachine,
                 Remedy.Run(Remedy.MasterLost, command));
@@ -130,16 +135,17 @@ internal sealed class MachineRule : IHealthRule
         var unread = Unread(snapshot, first);
         return ssh
             .Unknown($"No machine answers over SSH, so etcd, disks and traffic are unknown. {unread.Cause}")
-            .Advise(unread.Advice, unread.Remedies);
+            .Advise(unread.HintedAdvice, unread.Remedies);
     }
 
     private static Condition Unread(ClusterSnapshot snapshot, string node)
     {
         var cluster = snapshot.Cluster;
         var reason = snapshot.Machines.GetValueOrDefault(node).Failure ?? $"'{node}' was not asked yet.";
-        var advice = $"`masterplan doctor {cluster}` tries the way to each node. "
-            + $"`masterplan bootstrap {cluster}` restores the firewall's rules.";
-        return Of(node).Unknown(reason).Advise(advice, Remedy.Run(Remedy.FilesDiffer, $"bootstrap {cluster}"));
+        HintedText advice = $"{new Hint("doctor", cluster)} tries the way to each node. "
+            + $"{new Hint("bootstrap", cluster)} restores the firewall's rules.";
+        var unread = Of(node).Unknown(reason).Advise(advice, Remedy.Run(Remedy.FilesDiffer, $"bootstrap {cluster}"));
+        return unread.AdviseAlso("If the node is only slow, `kubectl top pods -A` shows its load.");
     }
 
     private static Condition Moved(ClusterSnapshot snapshot, MovedMachine machine, List<MovedMachine> all)
@@ -155,7 +161,7 @@ internal sealed class MachineRule : IHealthRule
     }
 
     private static Condition Hanging(string node, string title) =>
-        (Of(node) with { IsOfFailedNode = true })
+        (Of(node) with { IsOfFailedNode = true, Loss = new Cause.MachineSilent(node) })
             .Fails(title, $"The instance of '{node}' does not answer.")
             .Advise("Restart it in Exoscale's portal.", Remedy.RestartMachine);
 
@@ -169,10 +175,25 @@ internal sealed class MachineRule : IHealthRule
         var command = $"master-replace {snapshot.Cluster} {master}";
         var replace = Remedy.Run(Remedy.MasterLost, command);
         if (isAlone)
-            return hanging.Advise($"{hanging.Advice} If it is lost, run `masterplan {command}`.", Remedy.RestartMachine, replace);
+            return hanging.Advise($"{hanging.Advice} If it is lost, run {Hint.Of(command)}.", Remedy.RestartMachine, replace);
 
-        var advice = $"{hanging.Advice} If both masters that are away are lost, delete them there and run `masterplan {command}`.";
+        HintedText advice = $"{hanging.Advice} If both masters that are away are lost, delete them there and run {Hint.Of(command)}.";
         return hanging.Advise(advice, Remedy.RestartMachine, Remedy.DeleteLostMasters, replace);
+    }
+
+    private static Cause.OfNode LossOf(ClusterSnapshot snapshot, AbsentMachine machine)
+    {
+        var name = machine.Node.Name;
+        if (!machine.IsDeleted)
+            return new Cause.MachineStopped(name);
+
+        // A bootstrap launches a master again that has never had data.
+        if (machine.IsMaster && !snapshot.Members.Contains(name))
+            return new Cause.NotLaunched(name);
+
+        var deleted = snapshot.Absent.Count(other => other.IsDeleted && snapshot.Members.Contains(other.Node.Name));
+        var costsQuorum = machine.IsMaster && deleted * 2 >= snapshot.Members.Count;
+        return costsQuorum ? new Cause.QuorumLost(name) : new Cause.MachineDeleted(name);
     }
 
     private static Condition Absent(ClusterSnapshot snapshot, AbsentMachine machine)
@@ -180,12 +201,16 @@ internal sealed class MachineRule : IHealthRule
         const string Start = "Start it in Exoscale's portal.";
         var (cluster, name) = (snapshot.Cluster, machine.Node.Name);
         var replace = $"master-replace {cluster} {name}";
-        var absent = Of(name).Fails("A machine does not run", $"{machine}") with { IsOfFailedNode = true };
+        var absent = Of(name).Fails("A machine does not run", $"{machine}") with
+        {
+            IsOfFailedNode = true,
+            Loss = LossOf(snapshot, machine),
+        };
 
         // A replacement needs the quorum of the other masters.
         if (machine is { IsDeleted: false, IsMaster: true } && snapshot.Nodes.Value is not null)
         {
-            var advice = $"{Start} If it does not start, run `masterplan {replace}`.";
+            HintedText advice = $"{Start} If it does not start, run {Hint.Of(replace)}.";
             return absent.Advise(advice, Remedy.StartMachine, Remedy.Run(Remedy.MasterLost, replace));
         }
 

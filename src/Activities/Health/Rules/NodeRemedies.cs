@@ -41,6 +41,6 @@ internal static class NodeRemedies
             return condition;
 
         var first = condition.AdviseCommand(command, effect, Remedy.UnitFailed);
-        return condition.Advise($"{first.Advice} {condition.Advice}", [.. first.Remedies, .. condition.Remedies]);
+        return condition.Advise($"{first.HintedAdvice} {condition.HintedAdvice}", [.. first.Remedies, .. condition.Remedies]);
     }
 }

@@ -6,6 +6,7 @@ using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 
 [assembly: HealthRule(typeof(NodeRule), rank: 40)]
 
@@ -132,8 +133,8 @@ internal sealed class NodeRule : IHealthRule
             if (runs && snapshot.UnreadyStaticPods.Value?.Contains(name) != true)
                 return pod.Holds();
 
-            var advice = $"`masterplan logs {snapshot.Cluster} {_node} {component}` shows why. "
-                + $"`masterplan {_bootstrap}` restores its files.";
+            HintedText advice = $"{new Hint("logs", snapshot.Cluster, _node, component)} shows why. "
+                + $"{Hint.Of(_bootstrap)} restores its files.";
             return pod
                 .Fails(title, $"The static pod '{name}' is not ready.")
                 .Advise(advice, Remedy.Run(Remedy.FilesDiffer, _bootstrap));

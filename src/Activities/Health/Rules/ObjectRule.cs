@@ -18,7 +18,7 @@ internal sealed class ObjectRule : IHealthRule
     {
         var drift = snapshot.Drift;
         if (drift.Objects.Value is not { } changed)
-            return [new Condition(Part, Part).Uncompared(drift.Objects.Reason)];
+            return [new Condition(Part, Part).Uncompared(drift.Objects)];
 
         return
             from item in changed

@@ -24,7 +24,7 @@ internal sealed class ReportRule : IHealthRule
     {
         var reports = snapshot.Drift.Reports;
         if (reports.Value is null)
-            return reports.Failure is null ? [] : [new Condition(Key, Key).Uncompared(reports.Failure)];
+            return reports.Failure is null ? [] : [new Condition(Key, Key).Uncompared(reports)];
 
         // One cause gives many pods of a node the same fault.
         return reports.Value

@@ -45,9 +45,7 @@ internal sealed class TrafficRule : IHealthRule
             return fault;
 
         const string Pin = "If the fault stays, pin another version in the spec, and reboot the node.";
-        return fault.Advise(
-            $"{fault.Advice} No working node runs {system}. {Pin}",
-            [.. fault.Remedies, Remedy.Work(Remedy.UpdateIsBad, Pin)]);
+        return fault.AdviseAlso($"No working node runs {system}. {Pin}", Remedy.Work(Remedy.UpdateIsBad, Pin));
 
         string? SystemOf(string node) => snapshot.FindNode(node)?.Status?.NodeInfo?.OsImage;
     }

@@ -4,6 +4,7 @@ using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Nodes.WireGuard;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 
 [assembly: HealthRule(typeof(TunnelRule), rank: 43)]
 
@@ -87,7 +88,7 @@ internal sealed class TunnelRule : IHealthRule
         var unconnected = Subject(node)
             .Fails("Two nodes have no tunnel", $"WireGuard has no handshake between '{node}' and {DriftConditions.Names(others)}.")
             .Advise(
-                $"A security group or a firewall may drop UDP port {port}. `masterplan {bootstrap}` restores the security groups.",
+                $"A security group or a firewall may drop UDP port {port}. {Hint.Of(bootstrap)} restores the security groups.",
                 Remedy.Run(Remedy.Always, bootstrap));
         return unconnected with { Nodes = [node, .. others] };
     }

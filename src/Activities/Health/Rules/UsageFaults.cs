@@ -3,6 +3,7 @@ using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Health.Usage;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Steps;
 using static Masterplan.Activities.Health.Traffic.UsageKinds;
 
 namespace Masterplan.Activities.Health.Rules;
@@ -20,14 +21,16 @@ internal sealed class UsageFaults(ClusterSnapshot snapshot, TrafficPath path, Co
         ApiAddress => Restore("The API's address does not answer", "the elastic IP and its masters"),
         IngressAddress => Restore("Ingress cannot be reached", "its address, firewall rules and haproxy"),
         LoadBalancer => Restore("A load balancer does not answer", "its elastic IP and firewall rules"),
+        NodePort => OfNodePort(),
+        HostPort => ByHand("A host port does not answer", "Delete the pod, so that its successor gets new rules for its host port."),
         Route => Restore("Ingress does not route", "the controller's class, role and settings"),
         Outbound => OfOutbound(),
         Creation => ByHand(
             "New workloads are refused",
-            "Repair or delete the admission webhook that fails.",
+            "Remove the cause that the error names, such as an admission webhook that fails.",
             Remedy.WebhookDown),
         OutsideName => OfOutsideName(),
-        Write or Conversion or Extension => OfDependentKind(),
+        Write or Policy or Conversion or Extension => OfDependentKind(),
         Leader => ByHand(
             "The control plane has no leader",
             $"`kubectl -n kube-system delete lease {path.To}` starts a new election. {LogOf(path.To)}",
@@ -69,6 +72,10 @@ internal sealed class UsageFaults(ClusterSnapshot snapshot, TrafficPath path, Co
             "A webhook blocks writes",
             $"Repair the backend, port or CA bundle of the webhook '{path.To}', or delete its configuration.",
             Remedy.WebhookDown),
+        Policy => ByHand(
+            "An admission policy blocks writes",
+            $"Create the parameters of the policy '{path.To}', correct its expressions, or delete its binding.",
+            Remedy.PolicyIsBroken),
         Conversion => ByHand(
             "A conversion webhook fails",
             $"Repair the webhook that `kubectl get crd {path.To} -o yaml` names. Deleting the definition would delete its objects.",
@@ -78,12 +85,20 @@ internal sealed class UsageFaults(ClusterSnapshot snapshot, TrafficPath path, Co
             $"Repair the APIService or CustomResourceDefinition '{path.To}', or the backend that serves it."),
     };
 
+    private Condition OfNodePort()
+    {
+        const string Title = "A node port does not answer";
+        const string Work = "Check the node's own firewall rules for that port.";
+        var restart = condition.Node is null ? null : NodeRemedies.RestartPod(snapshot, condition.Node, StaticPods.KubeProxy);
+        return NodeRemedies.Prepend(ByHand(Title, Work, Remedy.StillFails), restart, "lets kube-proxy write its rules again");
+    }
+
     private Condition OfOutbound()
     {
         const string Work = "If the fault stays, check the node's iptables rules in FORWARD and POSTROUTING.";
         var restart = TrafficFaults.NetworkRestartOf(snapshot.Plan, path.From, NodeRemedies.RestartsIn(snapshot)) ?? Bootstrap;
         return condition.Fails("Pods cannot connect to the outside", path.Detail).Advise(
-            $"`masterplan {restart}` restores the rules for masquerading. {Work}",
+            $"{Hint.Of(restart)} restores the rules for masquerading. {Work}",
             Remedy.Run(Remedy.Always, restart),
             Remedy.Work(Remedy.StillFails, Work));
     }
@@ -94,7 +109,7 @@ internal sealed class UsageFaults(ClusterSnapshot snapshot, TrafficPath path, Co
             + "between CoreDNS and its resolvers. `kubectl -n kube-system rollout restart deployment coredns` "
             + "gives CoreDNS the nodes' current resolvers.";
         return condition.Fails("Pods cannot resolve outside names", path.Detail).Advise(
-            $"`masterplan {Bootstrap}` restores the Corefile. {Work}",
+            $"{Hint.Of(Bootstrap)} restores the Corefile. {Work}",
             Remedy.Run(Remedy.Always, Bootstrap),
             Remedy.Work(Remedy.StillFails, Work));
     }
@@ -113,15 +128,15 @@ internal sealed class UsageFaults(ClusterSnapshot snapshot, TrafficPath path, Co
             : ByHand(Title, "Restart an API server, which restores the default roles and role bindings.");
     }
 
-    private string LogOf(string program)
+    private HintedText LogOf(string program)
     {
         var node = condition.Node ?? snapshot.Plan.Masters[0].Name;
-        return $"`masterplan logs {snapshot.Cluster} {node} {program}` shows more.";
+        return $"{new Hint("logs", snapshot.Cluster, node, program)} shows more.";
     }
 
     private Condition Restore(string title, string parts) =>
         condition.Fails(title, path.Detail).AdviseCommand(Bootstrap, $"restores {parts}");
 
-    private Condition ByHand(string title, string work, string when = Remedy.Always) =>
-        condition.Fails(title, path.Detail).Advise(work, Remedy.Work(when, work));
+    private Condition ByHand(string title, HintedText work, string when = Remedy.Always) =>
+        condition.Fails(title, path.Detail).Advise(work, Remedy.Work(when, $"{work}"));
 }

@@ -14,7 +14,7 @@ internal sealed class UsageRule : IHealthRule
 
     public static List<TrafficPath> PathsOf(ClusterSnapshot snapshot) =>
     [
-        .. (snapshot.Usage.Value ?? []).Select(path => snapshot.Traffic.Value?.UnlessBusy(path) ?? path),
+        .. (snapshot.Usage.Value ?? []).Select(path => UnlessSlow(snapshot, path)),
         .. snapshot.Traffic.Value?.Visits ?? [],
         .. WorkloadPaths.OfController(snapshot),
         .. WorkloadPaths.OfRoom(snapshot),
@@ -29,6 +29,15 @@ internal sealed class UsageRule : IHealthRule
             .Where(path => !path.IsSkipped)
             .GroupBy(path => path.Kind)
             .SelectMany(paths => OfKind(snapshot, paths));
+    }
+
+    private static TrafficPath UnlessSlow(ClusterSnapshot snapshot, TrafficPath path)
+    {
+        var slow = Array.Find([path.To, path.From], snapshot.IsUnanswered);
+        if (slow is not null && path.HasTimedOut)
+            return path.Unknown(path.Detail) with { SlowNode = slow };
+
+        return snapshot.Traffic.Value?.UnlessBusy(path) ?? path;
     }
 
     /// <summary>A test that fails on every node shows one fault of the cluster.</summary>
@@ -59,6 +68,6 @@ internal sealed class UsageRule : IHealthRule
 
         var program = path.Fault is { } fault ? Condition.KeyOfProgram(fault.Program, path.From) : null;
         var sender = path.From.Length > 0 ? $"A request from '{path.From}' was not tested. " : "";
-        return condition.Unknown(sender + path.Detail) with { ExplainedBy = program };
+        return condition.Unknown(sender + path.Detail) with { ExplainedBy = program, SlowNode = path.SlowNode };
     }
 }

@@ -5,6 +5,7 @@ using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 
 [assembly: HealthRule(typeof(VersionRule), rank: 16)]
 
@@ -63,7 +64,7 @@ internal sealed class VersionRule : IHealthRule
             ? $"rollback {snapshot.Cluster}"
             : $"upgrade {snapshot.Cluster} --to {newer}";
         return snapshot.Upgrade is { IsUnfinished: true }
-            ? condition.Advise($"`masterplan {command}` {Effect}.")
+            ? condition.Advise($"{Hint.Of(command)} {Effect}.")
             : condition.AdviseCommand(command, $"{Effect}. Replace a node whose kubelet was changed by hand");
     }
 

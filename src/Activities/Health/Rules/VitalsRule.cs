@@ -4,6 +4,7 @@ using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Steps;
 
 [assembly: HealthRule(typeof(VitalsRule), rank: 22)]
 
@@ -114,7 +115,7 @@ internal sealed class VitalsRule : IHealthRule
             .Select(command => NodeRemedies.OnNode(snapshot, node, command))
             .DefaultIfEmpty(NodeRemedies.RestartPod(snapshot, node, StaticPods.KubeProxy) ?? $"bootstrap {snapshot.Cluster}")
             .ToList();
-        var listed = string.Join(", then ", commands.Select(command => $"`masterplan {command}`"));
+        var listed = HintedText.Join(", then ", commands.Select(Hint.Of));
         var cause =
             $"kube-proxy on '{node}' has no rule for an endpoint of {DriftConditions.Names(services)}.";
         return (proxy with { Breaks = Effects.OfObjects(StaticPods.KubeProxy) })

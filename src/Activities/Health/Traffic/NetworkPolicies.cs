@@ -22,6 +22,8 @@ internal sealed class NetworkPolicies(IReadOnlyList<JsonObject> policies, IReadO
         Task<IReadOnlyList<JsonObject>> ListAsync(string kind) => api.ItemsAsync($"/apis/{kind}", scope.CancellationToken);
     }
 
+    public bool HasAny(string space) => _byNamespace.Contains(space) || ofCilium.Count > 0;
+
     /// <summary>The name of a policy, or null if none can be the cause of the test's failure.</summary>
     public string? FindCause(TrafficTest test, IEnumerable<TrafficTest> working)
     {
@@ -44,11 +46,13 @@ internal sealed class NetworkPolicies(IReadOnlyList<JsonObject> policies, IReadO
     {
         var isSameKind = working.Kind == failing.Kind
             || (failing.Kind, working.Kind) is (PathKinds.FullSize, PathKinds.Pod);
-        var mayBeLocal = failing.Pods[0] is null && failing.Kind is PathKinds.Dns or UsageKinds.Route;
+        var mayBeLocal = failing.Pods[0] is null && (failing.Kind == UsageKinds.Route || AsksDns(failing));
         return isSameKind && !mayBeLocal && SpacesOf(failing).SequenceEqual(SpacesOf(working));
 
         static IEnumerable<string?> SpacesOf(TrafficTest test) => test.Pods.Select(pod => pod?.Namespace());
     }
+
+    private static bool AsksDns(TrafficTest test) => NetworkMatrix.Find(test.Kind)?.To == Destination.DnsService;
 
     private static bool Covers(JsonObject policy, V1Pod pod) =>
         policy.Strings("metadata.namespace").All(space => space == pod.Namespace());

@@ -48,7 +48,13 @@ internal static class PodList
             from port in Items(container, "ports")
             let number = Child(port, "hostPort")
             where number.ValueKind == JsonValueKind.Number
-            select new V1ContainerPort { HostPort = number.GetInt32(), HostIP = Text(port, "hostIP"), Protocol = Text(port, "protocol") };
+            select new V1ContainerPort
+            {
+                HostPort = number.GetInt32(),
+                ContainerPort = Child(port, "containerPort").GetInt32(),
+                HostIP = Text(port, "hostIP"),
+                Protocol = Text(port, "protocol"),
+            };
         return new()
         {
             NodeName = Text(spec, "nodeName"),

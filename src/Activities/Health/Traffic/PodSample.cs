@@ -18,8 +18,8 @@ internal sealed class PodSample(TrafficTargets targets, NetworkPolicies policies
     public static bool Includes(TrafficPath path) => path.Kind is PathKinds.RealPod or PathKinds.OwnPod or PathKinds.EachDns;
 
     /// <summary>
-    /// Another turn gives another sample. A pod that a policy may isolate is pinged only by its own node.
-    /// So is an unready pod, because a kubelet that does not reach it may be the cause.
+    /// Another turn gives another sample, always with a pod of the same node. A pod that a policy may isolate is pinged only by
+    /// its own node. So is an unready pod, because a kubelet that does not reach it may be the cause.
     /// </summary>
     public List<TrafficTest> Choose(IEnumerable<V1Pod> pods, int turn)
     {
@@ -30,6 +30,7 @@ internal sealed class PodSample(TrafficTargets targets, NetworkPolicies policies
             .OrderBy(pod => pod.Status.PodIP, StringComparer.Ordinal)
             .ToLookup(Workload.IsReady);
         var (ready, unready) = (byReadiness[true].ToList(), byReadiness[false].ToLookup(pod => pod.Spec.NodeName));
+        var readyOn = ready.ToLookup(pod => pod.Spec.NodeName);
         var servers = targets.DnsServers.Where(PodList.HasOwnAddress).ToList();
 
         var tests = new List<TrafficTest>();
@@ -38,7 +39,8 @@ internal sealed class PodSample(TrafficTargets targets, NetworkPolicies policies
             var queries = Spread(servers, ServersPerNode, turn + index).Select(server => TestOf(PathKinds.EachDns, node, server));
             tests.AddRange(queries.Where(IsAllowed));
             tests.AddRange(Spread([.. unready[node]], MostExamined, turn).Select(FromOwnNode));
-            var pings = Spread(ready, PodsPerNode, turn + index).Select(pod => TestOf(PathKinds.RealPod, node, pod));
+            var sample = Spread([.. readyOn[node]], 1, turn).Concat(Spread(ready, PodsPerNode, turn + index)).Distinct().Take(PodsPerNode);
+            var pings = sample.Select(pod => TestOf(PathKinds.RealPod, node, pod));
             tests.AddRange(pings.Select(ping => IsAllowed(ping) ? ping : FromOwnNode(TargetOf(ping))));
         }
 

@@ -20,7 +20,7 @@ internal sealed class ProbeAnswer(List<TrafficTest> tests, CommandResult? result
     {
         var path = new TrafficPath(test.From, test.To, test.Kind, TrafficPath.Works);
         if (result is null)
-            return path.Unknown("The node did not answer over SSH in time.");
+            return path.Unknown("The node did not answer over SSH in time.") with { SlowNode = test.From };
         if (string.IsNullOrWhiteSpace(result.Output))
             return path.Lacking(ProgramFault.OfLaunch("bash", result));
 
@@ -29,7 +29,8 @@ internal sealed class ProbeAnswer(List<TrafficTest> tests, CommandResult? result
             return path.Lacking(FaultOf(program));
         if (test.Kind == PathKinds.Api && !_lines.Contains("pod"))
             return path.Unknown(NoSender);
-        if (test.Kind == UsageKinds.Outbound && !_lines.Contains("pod"))
+        var needsPod = test.Kind == UsageKinds.Outbound || NetworkMatrix.Find(test.Kind)?.From == Sender.Probe;
+        if (needsPod && !_lines.Contains("pod"))
             return path.Skipped(NoSender);
 
         // Only the result 1 accuses the network.

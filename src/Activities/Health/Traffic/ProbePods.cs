@@ -172,6 +172,8 @@ internal static class ProbePods
         catch (KubernetesException refusal)
         {
             var reason = refusal.Answer?.Text ?? refusal.Message;
+            if (Usage.Refusals.BrokenPolicyIn(reason) is not null)
+                return path.Failed(reason);
             if (!refusal.IsTransient)
                 return path.Skipped(reason);
 

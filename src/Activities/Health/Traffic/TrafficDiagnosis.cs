@@ -70,11 +70,15 @@ internal sealed class TrafficDiagnosis(ClusterPlan plan, TrafficReading reading,
         if (ends.Where(node => open.TrueForAll(path => path.Touches(node))).ToList() is [var common])
             return common;
 
-        var connected = _working.SelectMany(path => new[] { (path.From, PartOf(path)), (path.To, PartOf(path)) }).ToHashSet();
+        // A path that stays on its node needs no second end to blame.
+        if (open.Find(path => path.From == path.To) is { } local)
+            return local.From;
+
+        var connected = _working.SelectMany(path => new[] { (path.From, path.Kind), (path.To, path.Kind) }).ToHashSet();
         foreach (var path in open)
         {
-            var isSourceConnected = connected.Contains((path.From, PartOf(path)));
-            if (isSourceConnected != connected.Contains((path.To, PartOf(path))))
+            var isSourceConnected = connected.Contains((path.From, path.Kind));
+            if (isSourceConnected != connected.Contains((path.To, path.Kind)))
                 return isSourceConnected ? path.To : path.From;
         }
 
@@ -96,7 +100,7 @@ internal sealed class TrafficDiagnosis(ClusterPlan plan, TrafficReading reading,
         if (network.Count > 0)
             return;
 
-        var withoutServices = Failing(KubeProxy).Select(path => path.From).ToHashSet();
+        var withoutServices = Failing(KubeProxy).Where(path => path.Kind != PathKinds.Hairpin).Select(path => path.From).ToHashSet();
         if (!_faults.Exists(fault => fault.Part == Mtu))
             Blame(Api, HasServices);
         if (servers.Count == 0)
@@ -110,14 +114,16 @@ internal sealed class TrafficDiagnosis(ClusterPlan plan, TrafficReading reading,
     private bool Explains(Condition fault, TrafficPath service)
     {
         if (fault.Part == PodNetwork)
-            return fault.Node == service.From && service.Kind == PathKinds.NewEndpoint;
+            return fault.Node == service.From && service.Kind is PathKinds.NewEndpoint or PathKinds.Hairpin;
         return fault.Node == service.From || plan.Workers.All(worker => worker.Name != fault.Node);
     }
 
     /// <summary>A path that works from no node is a fault of the cluster, unless a node has evidence of its own.</summary>
     private void Blame(string part, Func<TrafficPath, bool> counts)
     {
-        foreach (var path in Failing(part).Where(counts))
+        // If a node fails the path that most programs take, its other paths add nothing.
+        var hasWideFault = Failing(part).Any(path => path.Kind == PathKinds.Dns && counts(path));
+        foreach (var path in Failing(part).Where(counts).Where(path => !hasWideFault || path.Kind == PathKinds.Dns))
         {
             var isLocal = part == KubeProxy
                 || reading.Nodes.GetValueOrDefault(path.From)?.DroppingRules.Count > 0
@@ -132,7 +138,7 @@ internal sealed class TrafficDiagnosis(ClusterPlan plan, TrafficReading reading,
     private IEnumerable<Condition> Unknowns() =>
         from path in reading.Paths
         where path is { IsUnknown: true, Fault: null }
-        group SubjectOf(path) with { IsUntestable = path.IsUntestable } by ReasonOf(path) into alike
+        group SubjectOf(path) with { IsUntestable = path.IsUntestable, SlowNode = path.SlowNode } by ReasonOf(path) into alike
         let first = alike.First().Key
         from subject in alike
         select subject.Unknown(alike.Key) with { ExplainedBy = subject.Key == first ? null : first };
@@ -175,15 +181,10 @@ internal static class TrafficParts
     public const string Admission = "admission";
     public const string Cni = "cni";
 
-    public static string PartOf(TrafficPath path) => path.Kind switch
+    public static string PartOf(TrafficPath path) => NetworkMatrix.Find(path.Kind)?.Part ?? path.Kind switch
     {
-        PathKinds.Node => NodeToNode,
-        PathKinds.Pod or PathKinds.Webhook or PathKinds.RealPod or PathKinds.OwnPod or PathKinds.EachDns => PodNetwork,
-        PathKinds.FullSize => Mtu,
-        PathKinds.Service or PathKinds.NewEndpoint => KubeProxy,
-        PathKinds.Dns or PathKinds.DnsServer => Dns,
-        PathKinds.Api => Api,
-        PathKinds.Ingress => Ingress,
+        PathKinds.RealPod or PathKinds.OwnPod or PathKinds.EachDns => PodNetwork,
+        PathKinds.NewEndpoint => KubeProxy,
         PathKinds.NewPod => Cni,
         _ => Admission,
     };

@@ -2,6 +2,7 @@ using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 using static Masterplan.Activities.Health.Traffic.TrafficParts;
 
 namespace Masterplan.Activities.Health.Traffic;
@@ -101,7 +102,7 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading, Po
         if (Reboot(node) is not { } reboot)
             return fault.Advise(Work, replace);
 
-        return fault.Advise($"{Work} If that does not help, try `masterplan {reboot}`.", replace, Remedy.Run(StillFails, reboot));
+        return fault.Advise($"{Work} If that does not help, try {Hint.Of(reboot)}.", replace, Remedy.Run(StillFails, reboot));
     }
 
     /// <summary>Without a node, the path fails everywhere.</summary>
@@ -111,9 +112,11 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading, Po
         {
             PathKinds.Service => ("Services do not answer", "The rules of kube-proxy do not lead to Services"),
             PathKinds.NewEndpoint => ("Services miss new pods", "The rules of kube-proxy do not lead to a new pod"),
+            PathKinds.Hairpin => ("Pods do not reach themselves", "A pod does not reach itself through its Service"),
             PathKinds.Api => ("Pods do not reach the API", "Pods do not reach the Kubernetes API"),
             PathKinds.Dns => ("DNS fails", "The DNS Service of CoreDNS does not resolve names"),
-            _ => ("Ingress fails", "The ingress controller does not answer at port 80"),
+            PathKinds.Ingress => ("Ingress fails", "The ingress controller does not answer at port 80"),
+            _ => ("DNS fails", $"The DNS Service does not answer on the path '{NetworkMatrix.Find(path.Kind)?.Label}'"),
         };
         var place = node is null ? "any node" : $"'{node}'";
         var fault = Subject(PartOf(path), node).Fails(title, $"{symptom} on {place}: {path.Detail}.");
@@ -126,12 +129,15 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading, Po
         if (facts.LacksKubeProxy)
             return Try(Because(fault, "kube-proxy does not run there."), Bootstrap);
 
+        if (path.Kind == PathKinds.Hairpin && facts.WithoutHairpin.Count > 0)
+            return NoHairpin(fault, facts.WithoutHairpin);
+
         // The kubelet starts it again. It keeps an empty chain of an endpoint, which a reboot removes.
         var restartProxy = restart(node, StaticPods.KubeProxy);
         return fault.Part switch
         {
             Api => Try(fault, RestartNetwork(node), Bootstrap),
-            TrafficParts.Ingress => Try(fault, Bootstrap, restart(node, StaticPods.Haproxy), restartProxy),
+            TrafficParts.Ingress => Try(fault, restart(node, StaticPods.Haproxy), restartProxy, Bootstrap),
             _ => Try(fault, restartProxy, Bootstrap, Reboot(node)),
         };
     }
@@ -150,7 +156,9 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading, Po
     public Condition NoSandbox(TrafficPath path)
     {
         var cause = $"The CNI plugins on '{path.From}' give new pods no network: {path.Detail}.";
-        return Try(SubjectOf(path).Fails("New pods do not start", cause), Bootstrap, RestartNetwork(path.From));
+
+        // A file that a bootstrap would restore has a finding of its own. flanneld writes the others when it starts.
+        return Try(SubjectOf(path).Fails("New pods do not start", cause), RestartNetwork(path.From), Bootstrap);
     }
 
     public Condition NoAddresses(string node)
@@ -158,10 +166,10 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading, Po
         // Each file names the sandbox that has the address.
         const string Release = "pods=$(sudo crictl pods -q) && "
             + "sudo grep -rLF \"$pods\" --exclude=l* /var/lib/cni/networks/cbr0 | sudo xargs -r rm";
-        var advice = $"`masterplan ssh {plan.Name} {node} -- '{Release}'` releases those of pods that no longer exist.";
+        var release = new Hint("ssh", plan.Name, node, "--", Release);
         return Subject(Cni, node)
             .Fails("New pods do not start", $"All pod addresses of '{node}' are reserved.")
-            .Advise(advice, new Remedy(Remedy.Always, ByHand: null, [["ssh", plan.Name, node, "--", Release]]));
+            .Advise($"{release} releases those of pods that no longer exist.", new Remedy(Remedy.Always, null, [release.Arguments]));
     }
 
     /// <summary>The median.</summary>
@@ -184,11 +192,18 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading, Po
         var others = paths.SelectMany(path => new[] { path.From, path.To }).Except([node]).ToList();
         var ends = (node, others.Count) switch
         {
-            (null, _) => Names(others.Select(name => $"'{name}'")),
-            (_, 1) => $"'{node}' and one other node",
-            _ => $"'{node}' and {others.Count} other nodes",
+            (null, _) => "between " + Names(others.Select(name => $"'{name}'")),
+            (_, 0) => $"on '{node}'",
+            (_, 1) => $"between '{node}' and one other node",
+            _ => $"between '{node}' and {others.Count} other nodes",
         };
-        return Subject(part, node).Fails(title, $"{symptom} between {ends}.");
+        var fault = Subject(part, node).Fails(title, $"{symptom} {ends}.");
+        var cells = paths.Select(path => NetworkMatrix.Find(path.Kind)).OfType<NetworkCell>().Distinct().ToList();
+        if (cells.Count == 0 || cells.Exists(cell => cell.IsOfGate))
+            return fault;
+
+        var labels = Names(cells.Select(cell => $"'{cell.Label}'"));
+        return Because(fault, $"Only these paths fail: {labels}.");
     }
 
     private static Condition Silent(Condition fault) => Because(fault, "The node does not answer over SSH either.")
@@ -216,13 +231,12 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading, Po
     {
         var known = commands.OfType<string>().DefaultIfEmpty(Bootstrap).ToList();
         var (first, later) = (known[0], known[1..]);
-        var advice = $"Run `masterplan {first}`.";
-        var listed = string.Join(", then ", later.Select(command => $"`masterplan {command}`"));
-        if (later.Count > 0)
-            advice += $" If that does not help, try {listed}.";
+        fault = fault.Advise($"Run {Hint.Of(first)}.", Remedy.Run(Remedy.Always, first));
+        if (later.Count == 0)
+            return fault;
 
-        var remedies = later.Select(command => Remedy.Run(StillFails, command));
-        return fault.Advise(advice, [Remedy.Run(Remedy.Always, first), .. remedies]);
+        var listed = HintedText.Join(", then ", later.Select(Hint.Of));
+        return fault.AdviseAlso($"If that does not help, try {listed}.", later.ConvertAll(command => Remedy.Run(StillFails, command)));
     }
 
     private Condition NoForwarding(string node, IReadOnlyList<string> links)
@@ -239,7 +253,14 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading, Po
         if (!isInSpec)
             return fault;
 
-        return fault with { Advice = $"{fault.Advice} Then remove the sysctl from the spec, and apply it." };
+        return fault.AdviseAlso("Then remove the sysctl from the spec, and apply it.");
+    }
+
+    private Condition NoHairpin(Condition fault, IReadOnlyList<string> ports)
+    {
+        var commands = ports.Select(port => On(fault.Node!, $"ip link set dev {port} type bridge_slave hairpin on")).ToList();
+        var listed = HintedText.Join(" and ", commands.Select(Hint.Of));
+        return Because(fault, "The hairpin mode of its bridge is off.").Advise($"Run {listed}.", Remedy.Run(Remedy.Always, commands));
     }
 
     private Condition FullConntrack(string node, NodeNetwork facts)
@@ -274,7 +295,7 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading, Po
             return fault.Advise($"Delete {quoted}.", Remedy.Work(Remedy.Always, $"Delete the node's {kind} that drop the packets."));
         }
 
-        var listed = string.Join(" and ", commands.Select(command => $"`masterplan {command}`"));
+        var listed = HintedText.Join(" and ", commands.Select(Hint.Of));
         return fault.Advise($"Unless you need these {kind}, run {listed}.", Remedy.Run(Remedy.Always, commands));
     }
 

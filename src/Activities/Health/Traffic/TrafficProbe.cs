@@ -35,12 +35,12 @@ internal sealed class TrafficProbe(ClusterScope scope, KubernetesApi api, Traffi
 
         var targets = await TrafficTargets.ReadAsync(scope, api, nodes);
         var probe = new TrafficProbe(scope, api, targets);
-        var visits = request.HasVisits ? await Visits.PlanAsync(scope, api, targets) : new();
+        var visits = request.HasVisits ? await Visits.PlanAsync(scope, api, targets, request.Pods) : new();
         var sample = new PodSample(targets, request.Pods is null ? new([], []) : await NetworkPolicies.ReadAsync(scope, api));
         var pings = request.Pods is null ? [] : sample.Choose(request.Pods, Turn.Of(scope.Clock));
         var starts = ProbePods.ReadAsync(scope, api, tested, targets.Probes);
         var sending = focus is null
-            ? probe.SendAsync(targets.Nodes.SelectMany(targets.TestsOf).Concat(visits.Tests).Concat(pings))
+            ? probe.SendAllAsync(request.HasVisits, [.. visits.Tests, .. pings])
             : probe.FocusAsync(focus);
         await Task.WhenAll(starts, sending);
 
@@ -71,12 +71,9 @@ internal sealed class TrafficProbe(ClusterScope scope, KubernetesApi api, Traffi
     };
 
     /// <summary>The nodes on which the programs run that answer the test.</summary>
-    private IEnumerable<string> WayOf(TrafficTest test) => test.Kind switch
-    {
-        PathKinds.Api => scope.Plan.Masters.Select(master => master.Name),
-        PathKinds.Dns or UsageKinds.Route => test.Pods.OfType<V1Pod>().Select(pod => pod.Spec.NodeName),
-        _ => [],
-    };
+    private IEnumerable<string> WayOf(TrafficTest test) => test.Kind == PathKinds.Api
+        ? scope.Plan.Masters.Select(master => master.Name)
+        : test.Pods.OfType<V1Pod>().Select(pod => pod.Spec.NodeName);
 
     /// <summary>If the probe's own pods or CoreDNS fail, the failures of the sample add nothing.</summary>
     private async Task<TrafficReading> WithSampleAsync(TrafficReading reading, PodSample sample)
@@ -110,6 +107,14 @@ internal sealed class TrafficProbe(ClusterScope scope, KubernetesApi api, Traffi
         return found.Exists(live => live.Uid() == pod.Uid() && live.Status.PodIP == pod.Status.PodIP && PodSample.HasNetwork(live));
     }
 
+    private async Task SendAllAsync(bool isWholeMatrix, List<TrafficTest> others)
+    {
+        var service = isWholeMatrix && targets.Probes.Count > 0 ? await ProbePods.ServiceAsync(scope, api) : null;
+        var matrix = new NetworkMatrix(scope.Plan, targets) { ProbeService = service };
+        var own = targets.Nodes.SelectMany(node => isWholeMatrix ? matrix.AllTestsOf(node) : matrix.GateTestsOf(node));
+        await SendAsync(own.Concat(others));
+    }
+
     /// <summary>Only after a failure do other nodes run all their tests, to show whose fault it is.</summary>
     private async Task FocusAsync(string focus)
     {
@@ -127,7 +132,7 @@ internal sealed class TrafficProbe(ClusterScope scope, KubernetesApi api, Traffi
         await SendAsync(own.Concat(others.SelectMany(TestsOf)));
 
         // An add-on may have no pod until the drained node takes pods again.
-        IEnumerable<TrafficTest> TestsOf(string node) => targets.TestsOf(node).Where(targets.HasBackend);
+        IEnumerable<TrafficTest> TestsOf(string node) => new NetworkMatrix(scope.Plan, targets).GateTestsOf(node).Where(targets.HasBackend);
     }
 
     private async Task SendAsync(IEnumerable<TrafficTest> tests)
@@ -193,7 +198,8 @@ internal sealed class TrafficProbe(ClusterScope scope, KubernetesApi api, Traffi
             if (path.Result != TrafficPath.Fails || path.Detail is "status 403" or "status 404")
                 return path;
 
-            var usesService = path.Kind is PathKinds.Dns or PathKinds.Ingress || Visits.Includes(path);
+            var destination = NetworkMatrix.Find(path.Kind)?.To;
+            var usesService = destination is Destination.DnsService or Destination.IngressPort || Visits.Includes(path);
             if (usesService && targets.HasAbsentBackend)
                 return path.Skipped("A backend is on a node that does not answer.");
 

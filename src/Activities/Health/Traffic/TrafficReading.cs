@@ -26,7 +26,7 @@ internal sealed record TrafficReading(IReadOnlyList<TrafficPath> Paths)
         if (involved.Exists(node => Nodes[node].HasEvidence) || involved.Find(IsBusy) is not { } busy)
             return path;
 
-        return path.Unknown($"The test ran out of time while '{busy}' was busy.");
+        return path.Unknown($"The test ran out of time while '{busy}' was busy.") with { SlowNode = busy };
     }
 
     public bool IsReached(string node, string kind = PathKinds.Node) =>
@@ -64,6 +64,10 @@ internal sealed record TrafficPath(string From, string To, string Kind, string R
     [JsonIgnore]
     public string? Culprit { get; init; }
 
+    /// <summary>The node that was too slow for the test to prove anything.</summary>
+    [JsonIgnore]
+    public string? SlowNode { get; init; }
+
     /// <summary>The programs that send the tests report this only in words.</summary>
     [JsonIgnore]
     public bool HasTimedOut =>
@@ -97,6 +101,7 @@ internal static class PathKinds
     public const string Webhook = "webhook";
     public const string Service = "service";
     public const string NewEndpoint = "new-endpoint";
+    public const string Hairpin = "hairpin";
     public const string Api = "api";
     public const string Dns = "dns";
     public const string EachDns = "each-dns";
@@ -151,6 +156,9 @@ internal sealed record NodeNetwork
     /// <summary>The routes that reject the address of a failing test, as in "blackhole 10.244.4.8/29".</summary>
     public IReadOnlyList<string> RejectingRoutes { get; init; } = [];
 
+    /// <summary>The ports of the bridge that return no packet to the pod that has sent it.</summary>
+    public IReadOnlyList<string> WithoutHairpin { get; init; } = [];
+
     public bool HasEvidence => DroppingRules.Count > 0 || RejectingRoutes.Count > 0;
 
     public static NodeNetwork Of(ILookup<string, string> lines)
@@ -165,6 +173,7 @@ internal sealed record NodeNetwork
             MostConnections = Number("most-connections") ?? 0,
             LacksKubeProxy = lines.Contains("kube-proxy"),
             NotForwarding = [.. lines["no-forwarding"]],
+            WithoutHairpin = [.. lines["no-hairpin"]],
             DroppingRules = [.. lines["drops"]],
             RejectingRoutes = [.. lines["rejects"].Distinct()],
             IsSlow = lines["delay"].Any(text => int.TryParse(text, out var delay) && delay >= SlowMilliseconds),

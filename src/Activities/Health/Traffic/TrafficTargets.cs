@@ -6,12 +6,9 @@ using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Health.Traffic;
 
-/// <summary>The nodes and pods that test traffic can use, and the tests of each node.</summary>
+/// <summary>The nodes and pods that test traffic can use.</summary>
 internal sealed class TrafficTargets
 {
-    /// <summary>To each side of the ring. Up to seven nodes, this covers all pairs.</summary>
-    private const int Neighbours = 3;
-
     private const string Resolvers = "/run/systemd/resolve/resolv.conf";
 
     private readonly ClusterPlan _plan;
@@ -78,42 +75,17 @@ internal sealed class TrafficTargets
 
     public IEnumerable<string> NextTo(string node) => Around(_ring, node, 1);
 
+    /// <summary>The nodes with a pod to test with, up to this many places to each side of the ring.</summary>
+    public IEnumerable<string> PodsAround(string node, int reach) => Around(_ringOfPods, node, reach);
+
+    public bool HasProbe(string node) => PodOn(node)?.Namespace() == TrafficProbeAddOn.Namespace;
+
     public bool HasBackend(TrafficTest test) => test.Kind switch
     {
         PathKinds.Dns => _dns.Count > 0,
         PathKinds.Ingress => _ingress.Count > 0,
         _ => true,
     };
-
-    public IEnumerable<TrafficTest> TestsOf(string node)
-    {
-        var spec = _plan.Spec;
-        var own = PodOn(node);
-        foreach (var other in NextTo(node))
-            yield return new(node, other, PathKinds.Node, AddressOf(other));
-        foreach (var other in Around(_ringOfPods, node, Neighbours))
-            yield return ToPod(other, PathKinds.Pod, own);
-        foreach (var other in Around(_ringOfPods, node, 1))
-            yield return ToPod(other, PathKinds.FullSize, own);
-
-        var api = ServiceNetwork.ApiServerAddress(spec.Kubernetes.ServiceCidr);
-        yield return new(node, "kubernetes", PathKinds.Service, api);
-        if (own is not null)
-            yield return new(node, "kubernetes", PathKinds.Api, api, own);
-
-        if (spec.AddOns.CoreDns)
-            yield return new(node, "kube-dns", PathKinds.Dns, ServiceNetwork.DnsAddress(spec.Kubernetes.ServiceCidr), [own, .. _dns]);
-        foreach (var server in _dns.Where(pod => pod.Spec.NodeName == node))
-            yield return new(node, server.Name(), PathKinds.DnsServer, server.Status.PodIP, server);
-
-        if (IsWorker(node) && spec.AddOns.Ingress != IngressRules.None)
-            yield return new(node, spec.AddOns.Ingress, PathKinds.Ingress, AddressOf(node));
-        if (!IsWorker(node) && _ringOfPods.Find(IsWorker) is { } worker)
-            yield return ToPod(worker, PathKinds.Webhook, source: null);
-
-        TrafficTest ToPod(string other, string kind, V1Pod? source) =>
-            new(node, other, kind, _pods[other].Status.PodIP, source, _pods[other]);
-    }
 
     /// <summary>The probe's page leads from the ingress controller to CoreDNS.</summary>
     public TrafficTest RouteThrough(string worker)

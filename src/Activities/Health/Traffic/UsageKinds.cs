@@ -6,11 +6,14 @@ internal static class UsageKinds
     public const string ApiAddress = "api-address";
     public const string IngressAddress = "ingress-address";
     public const string LoadBalancer = "load-balancer";
+    public const string NodePort = "node-port";
+    public const string HostPort = "pod-port";
     public const string Route = "route";
     public const string Outbound = "outbound";
     public const string OutsideName = "outside-name";
     public const string Creation = "creation";
     public const string Write = "write";
+    public const string Policy = "policy";
     public const string Conversion = "conversion";
     public const string Extension = "extension";
     public const string Leader = "leader";

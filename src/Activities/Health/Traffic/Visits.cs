@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.AddOns;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Records;
@@ -13,7 +14,7 @@ namespace Masterplan.Activities.Health.Traffic;
 /// </summary>
 internal sealed class Visits
 {
-    /// <summary>The control of a load balancer: its Service at the cluster IP.</summary>
+    /// <summary>The control of a load balancer or a port of a node: its Service at the cluster IP, or its pod.</summary>
     public const string Backend = "backend";
 
     private readonly List<TrafficPath> _untested = [];
@@ -22,11 +23,14 @@ internal sealed class Visits
 
     public static bool Includes(TrafficPath path) => path.Kind
         is UsageKinds.IngressAddress or UsageKinds.Route or UsageKinds.Outbound or UsageKinds.OutsideName
-        or UsageKinds.LoadBalancer or Backend;
+        or UsageKinds.LoadBalancer or UsageKinds.NodePort or UsageKinds.HostPort or Backend;
 
-    public static async Task<Visits> PlanAsync(ClusterScope scope, KubernetesApi api, TrafficTargets targets)
+    public static async Task<Visits> PlanAsync(ClusterScope scope, KubernetesApi api, TrafficTargets targets, IReadOnlyList<V1Pod>? pods)
     {
         var visits = new Visits();
+        if (pods is not null)
+            visits.Tests.AddRange(await NodePorts.PlanAsync(scope, api, targets, pods));
+
         visits.Tests.AddRange(targets.OutsideNames());
         var workers = targets.Nodes.Where(targets.IsWorker).ToList();
         if (workers.Count == 0)
@@ -60,7 +64,8 @@ internal sealed class Visits
         var judged =
             from result in results
             where result.Path.Kind != Backend
-            select result.Path.Result == TrafficPath.Fails ? Explain(result.Test, result.Path) : result.Path;
+            let path = result.Path.Result == TrafficPath.Fails ? Explain(result.Test, result.Path) : result.Path
+            select path.Kind is UsageKinds.NodePort or UsageKinds.HostPort ? path with { To = path.From } : path;
         return [.. _untested, .. judged];
 
         TrafficPath Explain(TrafficTest test, TrafficPath path) => path switch
@@ -73,15 +78,18 @@ internal sealed class Visits
                 $"Pods on '{path.From}' do not reach {test.Address}, outside their network: {path.Detail}."),
             { Kind: UsageKinds.OutsideName } => path.Failed(
                 $"CoreDNS on '{path.From}' resolves no outside name, although the node's own resolver answers: {path.Detail}."),
-            { Kind: UsageKinds.LoadBalancer } when !HasBackend(path.To) =>
-                path.Skipped($"Service '{path.To}' does not answer inside the cluster either."),
+            { Kind: UsageKinds.LoadBalancer or UsageKinds.NodePort } when !HasBackend(path) =>
+                path.Skipped($"Service '{path.To}' does not answer at its cluster IP either."),
+            { Kind: UsageKinds.HostPort } when !HasBackend(path) => path.Skipped($"The pod '{path.To}' does not listen at its port."),
+            { Kind: UsageKinds.NodePort or UsageKinds.HostPort } =>
+                path.Failed($"'{path.To}' does not answer at {test.Address}, its port on '{path.From}': {path.Detail}."),
             { Kind: UsageKinds.LoadBalancer } =>
                 path.Failed($"Service '{path.To}' does not answer at {test.Address}: {path.Detail}."),
             _ => path.Failed($"Ingress does not answer at {PlaceOf(test)}: {path.Detail}."),
         };
 
-        bool HasBackend(string service) => results.Any(result =>
-            result.Path is { Kind: Backend, Result: TrafficPath.Works } && result.Path.To == service);
+        bool HasBackend(TrafficPath path) => results.Any(result =>
+            result.Path is { Kind: Backend, Result: TrafficPath.Works } && (result.Path.From, result.Path.To) == (path.From, path.To));
     }
 
     private static string PlaceOf(TrafficTest test) => test.Address == $"http://{test.To}"

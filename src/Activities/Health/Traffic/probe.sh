@@ -121,6 +121,16 @@ reaches() {
     return "$result"
 }
 
+# The refusal of a datagram proves both directions. Without one, socat ends with no error.
+reaches_over_udp() {
+    local error result
+    error=$(send socat none "${@:2}" socat -t "$seconds" - "UDP4:$1:9" <<<probe)
+    result=$?
+    [[ $result == 1 && $error == *refused* ]] && return
+    echo "$error"
+    return $((result ? result : 1))
+}
+
 pings() {
     send ping 1 "${@:2}" ping -n -q -c 1 -W "$seconds" -s "${payload:-56}" "$1"
 }
@@ -169,7 +179,7 @@ routes() {
 }
 
 resolves() {
-    send dig 9 "${@:2}" dig +tries=1 "+time=$seconds" "@$1" "$dns_name" || return
+    send dig 9 "${@:2}" dig +tries=1 "+time=$seconds" "${transport:-+notcp}" "@$1" "$dns_name" || return
     [[ $output == *"status: NOERROR"* && $output == *"ANSWER SECTION"* ]] && return
     [[ $output =~ status:\ ([A-Z]+) ]] || { echo "dig 0 it shows no status" && return 2; }
     echo "no address, status ${BASH_REMATCH[1]}"
@@ -198,7 +208,9 @@ run_test() {
     local address=${1#*,} output code result
     address=${address%,*}
     case ${1%%,*} in
-        pod | real-pod | full-size | api | dns | each-dns | outbound) needs "${pod_programs[@]}" || return ;;
+        pod | pod-udp | pod-node | loopback | hairpin | real-pod | full-size | api | dns | dns-tcp | each-dns | outbound)
+            needs "${pod_programs[@]}" || return
+            ;;
     esac
     case ${1%%,*} in
         # The kubelet logs an error for each connection without a TLS handshake. If it is slow, its kernel still answers.
@@ -212,17 +224,22 @@ run_test() {
         real-pod) pings "$address" "${in_pod[@]}" ;;
         own-pod) is_attached "$address" ;;
         full-size) pings_at_full_size "$address" "${in_pod[@]}" ;;
-        webhook | new-endpoint) reaches "$address" 9 ;;
+        pod-udp) reaches_over_udp "$address" "${in_pod[@]}" ;;
+        node-pod-udp) reaches_over_udp "$address" ;;
+        loopback | hairpin) reaches "$address" 9 "${in_pod[@]}" ;;
+        webhook | new-endpoint | local-pod | node-pod) reaches "$address" 9 ;;
         service) connects "$address" 443 ;;
         api) answers "https://$address/livez" "${in_pod[@]}" ;;
-        outbound) answers "https://$address:10250/healthz" "${in_pod[@]}" ;;
+        outbound | pod-node) answers "https://$address:10250/healthz" "${in_pod[@]}" ;;
         dns | each-dns) resolves "$address" "${in_pod[@]}" ;;
-        dns-server) resolves "$address" ;;
+        dns-tcp) transport=+tcp resolves "$address" "${in_pod[@]}" ;;
+        dns-server | node-dns) resolves "$address" ;;
+        node-dns-tcp) transport=+tcp resolves "$address" ;;
         outside-name) forwards "${address%:*}" "${address#*:}" ;;
         ingress) answers "http://$address/.masterplan/ready" ;;
         ingress-address) welcomes "$address" ;;
         route) routes "$address" ;;
-        load-balancer | backend) connects "${address%:*}" "${address#*:}" ;;
+        load-balancer | node-port | pod-port | backend) connects "${address%:*}" "${address#*:}" ;;
     esac
 }
 
@@ -271,6 +288,10 @@ describe_network() {
     echo "connections $(<$settings/netfilter/nf_conntrack_count)"
     echo "most-connections $(<$settings/netfilter/nf_conntrack_max)"
     echo "addresses ${#addresses[@]}"
+
+    for name in /sys/class/net/cni0/brif/*; do
+        [[ $(<"$name/hairpin_mode") == 0 ]] && echo "no-hairpin ${name##*/}"
+    done
 
     # The bridge is created with the node's first pod, and takes the default then.
     for name in all "$link" flannel.1 cni0; do

@@ -5,7 +5,7 @@ using Masterplan.Activities.Scopes;
 
 namespace Masterplan.Activities.Health.Usage;
 
-/// <summary>The kinds that depend on a webhook or an extension can be read and written. Every write is a dry run.</summary>
+/// <summary>The kinds that depend on a webhook, a policy or an extension can be read and written. Every write is a dry run.</summary>
 internal sealed class DependentKinds(UsageProbe probe, CancellationToken token)
 {
     public const string ApiServices = "/apis/apiregistration.k8s.io/v1/apiservices";
@@ -13,6 +13,7 @@ internal sealed class DependentKinds(UsageProbe probe, CancellationToken token)
     private const int MostKinds = 30;
     private const int MostApiServices = 10;
     private const int Attempts = 3;
+    private const string Policies = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies";
     private const string Definitions = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
 
     /// <summary>An API server waits up to 30 s for a webhook.</summary>
@@ -35,8 +36,21 @@ internal sealed class DependentKinds(UsageProbe probe, CancellationToken token)
         DependentKinds? kinds = null;
         var ended = await Observed.ReadAsync(probe.Scope, "Some kinds of objects", Patience,
             own => (kinds = new(probe, own.CancellationToken)).RunAsync());
+        if (ended.IsError)
+            return [.. kinds!._paths, UsageProbe.PathTo("", UsageKinds.Kubectl).Failed(ended.Reason)];
+
         return ended.Value ?? [.. kinds!._paths, kinds.Unfinished(ended.Reason)];
     }
+
+    /// <summary>An admission policy chooses its requests as a webhook does.</summary>
+    private static JsonObject AsWebhook(JsonObject policy) => new()
+    {
+        ["name"] = policy.String("metadata.name"),
+        ["failurePolicy"] = policy.String("spec.failurePolicy"),
+        ["rules"] = policy["spec"]?["matchConstraints"]?["resourceRules"]?.DeepClone(),
+        ["namespaceSelector"] = policy.Field("spec.matchConstraints.namespaceSelector")?.DeepClone(),
+        ["objectSelector"] = policy.Field("spec.matchConstraints.objectSelector")?.DeepClone(),
+    };
 
     private static TrafficPath Untested(string reason) => UsageProbe.PathTo("", UsageKinds.Write).Skipped(reason);
 
@@ -57,6 +71,7 @@ internal sealed class DependentKinds(UsageProbe probe, CancellationToken token)
         var services = await Api.ItemsAsync(ApiServices, token);
         var aggregated = services.Where(service => service.Field("spec.service") is not null).ToList();
         var webhooks = (await WebhookConfiguration.ListAsync(Api, token)).SelectMany(found => found.Webhooks).ToList();
+        webhooks.AddRange((await Api.ItemsAsync(Policies, token)).Select(AsWebhook));
         var namespaces = webhooks.Count == 0 ? [] : await Api.MetadataAsync("/api/v1/namespaces", token);
 
         // An aggregated server may ignore that a write is a dry run.

@@ -39,10 +39,13 @@ internal sealed class EverydayCommands(UsageProbe probe)
         return [.. paths.Distinct(), .. await streams];
     }
 
-    /// <summary>A policy may refuse a request, and the object may have just ended.</summary>
-    private static bool IsRefusal(HttpStatusCode? status) => status
-        is HttpStatusCode.BadRequest or HttpStatusCode.Forbidden or HttpStatusCode.UnprocessableEntity
-        or HttpStatusCode.NotFound or HttpStatusCode.Conflict or HttpStatusCode.MethodNotAllowed;
+    /// <summary>A policy may refuse a request, and the object may have just ended. A pod that is ending refuses exec with 400.</summary>
+    private static bool IsHarmless(KubernetesException refusal, bool isOfNode) => refusal.Answer?.Status switch
+    {
+        HttpStatusCode.NotFound or HttpStatusCode.Conflict or HttpStatusCode.MethodNotAllowed => true,
+        HttpStatusCode.BadRequest when isOfNode => true,
+        _ => Refusals.IsDecision(refusal),
+    };
 
     private IEnumerable<(string Command, Func<CancellationToken, Task> Send)> Requests(V1Pod? pod)
     {
@@ -108,7 +111,7 @@ internal sealed class EverydayCommands(UsageProbe probe)
                 await send(token);
                 return path;
             }
-            catch (KubernetesException refusal) when (IsRefusal(refusal.Answer?.Status))
+            catch (KubernetesException refusal) when (IsHarmless(refusal, isOfNode))
             {
                 // A refused dry run has taken its whole way, but a refused exec has not reached the node.
                 return isOfNode ? path.Skipped($"It is refused: {UsageError.Of(refusal).Text}.") : path;

@@ -8,7 +8,7 @@ namespace Masterplan.Activities.Health.Usage;
 /// <param name="Ingresses">As NAMESPACE/NAME, the oldest first.</param>
 internal sealed record IngressConflict(string Route, IReadOnlyList<string> Ingresses)
 {
-    private const string Group = "/apis/networking.k8s.io/v1";
+    public const string Group = "/apis/networking.k8s.io/v1";
     private const string TraefikRouter = "traefik.ingress.kubernetes.io/router.";
 
     /// <summary>Other controllers may give each Ingress an address of its own, or route by annotations that are unknown here.</summary>
@@ -31,13 +31,10 @@ internal sealed record IngressConflict(string Route, IReadOnlyList<string> Ingre
 
     public static List<IngressConflict> Among(IEnumerable<JsonObject> ingresses, IReadOnlyList<JsonObject> classes)
     {
-        var known = classes.Where(one => KnownControllers.Contains(one.String("spec.controller"))).Select(NameOf).ToList();
-        var usual = classes.Where(one => Annotation(one, "ingressclass.kubernetes.io/is-default-class") == "true").Select(NameOf);
         var claims =
             from ingress in ingresses.OrderBy(one => one.String("metadata.creationTimestamp"), StringComparer.Ordinal)
-            let named = ingress.Strings("spec.ingressClassName").Append(Annotation(ingress, "kubernetes.io/ingress.class"))
-            let className = named.Concat(usual).FirstOrDefault(name => name.Length > 0, "")
-            where known.Contains(className) && !SharesOnPurpose(ingress)
+            let className = ClassOf(ingress, classes)
+            where className is not null && !SharesOnPurpose(ingress)
             let space = ingress.String("metadata.namespace")
             let audience = string.Join('\n', Distinctions.Select(name => Annotation(ingress, name)))
             from rule in ingress.Fields("spec.rules")
@@ -53,8 +50,18 @@ internal sealed record IngressConflict(string Route, IReadOnlyList<string> Ingre
         ];
     }
 
+    /// <summary>Null unless the class of the Ingress exists, and has a known controller.</summary>
+    public static string? ClassOf(JsonObject ingress, IReadOnlyList<JsonObject> classes)
+    {
+        var known = classes.Where(one => KnownControllers.Contains(one.String("spec.controller"))).Select(NameOf);
+        var usual = classes.Where(one => Annotation(one, "ingressclass.kubernetes.io/is-default-class") == "true").Select(NameOf);
+        var named = ingress.Strings("spec.ingressClassName").Append(Annotation(ingress, "kubernetes.io/ingress.class"));
+        var className = named.Concat(usual).FirstOrDefault(name => name.Length > 0, "");
+        return known.Contains(className) ? className : null;
+    }
+
     /// <summary>A canary gets a share of the requests, and a solver of cert-manager ends with its challenge.</summary>
-    private static bool SharesOnPurpose(JsonObject ingress) =>
+    public static bool SharesOnPurpose(JsonObject ingress) =>
         ingress.Field("metadata.deletionTimestamp") is not null
         || ingress.Field("metadata.labels")?["acme.cert-manager.io/http01-solver"] is not null
         || (ingress.Field("metadata.annotations") as JsonObject ?? []).Any(annotation =>

@@ -10,15 +10,19 @@ namespace Masterplan.Activities.Health.Usage;
 /// </summary>
 internal static partial class KindFaults
 {
-    /// <summary>Null if the error is no fault of a webhook.</summary>
+    /// <summary>Null if the error is no fault of a webhook or an admission policy.</summary>
     public static TrafficPath? OfWrite(KindTrial trial, UsageError error, bool isBare)
     {
+        var symptom = $"A dry run shows that {trial.Name} cannot be written: {error.Text}.";
+        if (Refusals.BrokenPolicyIn(error.Text) is { } policy)
+            return UsageProbe.PathTo(policy, UsageKinds.Policy).Failed(symptom);
+
         var isFailedCall = error.Status >= HttpStatusCode.InternalServerError;
         if (isFailedCall && FailedCall().Match(error.Text) is { Success: true } call)
         {
             var path = UsageProbe.PathTo(call.Groups[1].Value, UsageKinds.Write);
             var mayHaveCrashed = isBare && !NoConnection().IsMatch(error.Text);
-            return mayHaveCrashed ? null : path.Failed($"A dry run shows that {trial.Name} cannot be written: {error.Text}.");
+            return mayHaveCrashed ? null : path.Failed(symptom);
         }
 
         return isBare && !NoConnection().IsMatch(error.Text) ? null : OfConversion(trial, error);

@@ -1,4 +1,3 @@
-using System.Net;
 using Masterplan.Activities.AddOns;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Kubernetes;
@@ -25,15 +24,12 @@ internal static class NewWorkload
 
                 return path;
             }
-            catch (KubernetesException refusal) when (IsOfPolicy(refusal))
+            catch (KubernetesException refusal) when (Refusals.IsDecision(refusal))
             {
                 return path.Skipped($"{Symptom} is refused: {UsageError.Of(refusal).Text}.");
             }
         }
     }
-
-    private static bool IsOfPolicy(KubernetesException refusal) => refusal.Answer?.Status
-        is HttpStatusCode.BadRequest or HttpStatusCode.Forbidden or HttpStatusCode.UnprocessableEntity;
 
     /// <summary>The probe's pod meets the strictest Pod Security Standard.</summary>
     private static (string Path, JsonObject Content)[] ObjectsOf(UsageProbe probe)

@@ -28,7 +28,7 @@ internal sealed record UnboundClaim(string Namespace, string Name, bool IsLost, 
 
         var unbound = new UnboundClaim(claim.String("metadata.namespace"), claim.String("metadata.name"), phase == "Lost", "");
         if (unbound.IsLost)
-            return unbound with { Reason = $"its PersistentVolume '{volume}' was deleted, or belongs to another claim" };
+            return unbound with { Reason = $"its PersistentVolume '{volume}' was deleted, or belongs to another PVC" };
         if (now - (DateTimeOffset?)claim.Field("metadata.creationTimestamp") < ProvisioningTime)
             return null;
         if (volume.Length > 0)

@@ -28,11 +28,12 @@ internal static class UsageCauses
         var isOfRole = part == Permission && Permissions.IsOfKubernetes(fault.Key.Split('/')[^1]);
         return effect.Part switch
         {
-            IngressAddress or LoadBalancer => stopsVisits,
+            IngressAddress or LoadBalancer or NodePort or HostPort => stopsVisits,
             Route => stopsVisits
                 || part is TrafficParts.Dns or "coredns"
                 || (part == Permission && !isOfRole),
-            Creation => stopsWrites || part == TrafficParts.Admission,
+            Creation => stopsWrites || part is TrafficParts.Admission or Policy,
+            TrafficParts.Admission => part == Policy,
             Write or Conversion or Extension => BreaksBackend(fault, effect),
             OutsideName => stopsVisits || part is TrafficParts.Dns or "coredns" or TrafficParts.Conntrack || (isNear && part == Outbound),
             Leader => stopsWrites || isOfSubject,
@@ -42,9 +43,11 @@ internal static class UsageCauses
             Room or Capacity => OfNode.Contains(part),
             Start => isNear && (OfNode.Contains(part) || part is TrafficParts.Cni or "flanneld" or "cilium"),
             Log => isNear && (OfNode.Contains(part) || part is StaticPods.KubeProxy or "keys"),
-            Exec => stopsWrites || part == Log || (isNear && (OfNode.Contains(part) || part is "keys" or TrafficParts.SourcePorts)),
+            Exec => stopsWrites
+                || part is Log or Policy
+                || (isNear && (OfNode.Contains(part) || part is "keys" or TrafficParts.SourcePorts)),
             Kubectl => stopsWrites
-                || part is Write or Creation or TrafficParts.Admission
+                || part is Write or Policy or Creation or TrafficParts.Admission
                 || fault is { Part: "condition", Node: null }
                 || BreaksBackend(fault, effect),
             Secret or Token => stopsWrites || (isNear && part is "keys" or "etcd"),

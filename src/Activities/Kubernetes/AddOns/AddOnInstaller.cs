@@ -62,7 +62,7 @@ internal static class AddOnInstaller
                 continue;
             if (await addOn.PrepareAsync(scope, api, $"{expected["kind"]}") is { } waiting)
             {
-                progress = Progress.NotYet(waiting);
+                progress = Progress.NotYet(new Cause.PodsNotReady(), waiting);
                 continue;
             }
 
@@ -150,7 +150,7 @@ internal static class AddOnInstaller
             return Progress.Done;
         await addOn.GuardRemovalAsync(scope, api);
         if (await addOn.PrepareAsync(scope, api, kind: null) is { } waiting)
-            return Progress.NotYet(waiting);
+            return Progress.NotYet(new Cause.PodsNotReady(), waiting);
 
         foreach (var path in paths.AsEnumerable().Reverse())
         {

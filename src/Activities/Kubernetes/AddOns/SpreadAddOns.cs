@@ -25,7 +25,7 @@ public sealed class SpreadAddOns : ClusterActivity, IPreviewed, IOnlyChanges
             return Progress.Done;
         var api = await scope.AnyApiServerAsync();
         if (await CoreDnsAddOn.ResizeAsync(scope, api))
-            return Progress.NotYet("CoreDNS is being scaled");
+            return Progress.NotYet(new Cause.PodsNotReady(), "CoreDNS is being scaled");
 
         var workers = (await api.NodesAsync(scope.CancellationToken))
             .Where(TakesPods)
@@ -122,14 +122,14 @@ public sealed class SpreadAddOns : ClusterActivity, IPreviewed, IOnlyChanges
         var pods = await PodsAsync(scope, api, deployment);
         // The scheduler counts the old pods of a rollout too, so the new ones may end on one node.
         if (pods.DistinctBy(pod => pod.GetLabel("pod-template-hash")).Count() > 1)
-            return Progress.NotYet($"The pods of '{name}' are being replaced");
+            return Progress.NotYet(new Cause.PodsNotReady(), $"The pods of '{name}' are being replaced");
 
         var crowded = Crowded(pods, workers);
         if (crowded is null && evictions == 0)
             return null;
         // An eviction must leave a replica that serves.
         if (pods.Count < 2 || !pods.TrueForAll(Workload.IsReady))
-            return Progress.NotYet($"A replica of '{name}' is starting");
+            return Progress.NotYet(new Cause.PodsNotReady(), $"A replica of '{name}' is starting");
         if (crowded is null)
             return null;
         var node = crowded.Spec.NodeName;
@@ -142,9 +142,9 @@ public sealed class SpreadAddOns : ClusterActivity, IPreviewed, IOnlyChanges
             () => api.EvictAsync(crowded, dryRun: false, scope.CancellationToken),
             refused => refused is null);
         if (refusal is not null)
-            return Progress.NotYet($"A replica of '{name}' may not leave '{node}': {refusal}");
+            return Progress.NotYet(new Cause.NotDrained(), $"A replica of '{name}' may not leave '{node}': {refusal}");
         scope.Context.SetProperty(key, $"{evictions + 1}");
-        return Progress.NotYet($"A replica of '{name}' is leaving '{node}'");
+        return Progress.NotYet(new Cause.PodsNotReady(), $"A replica of '{name}' is leaving '{node}'");
     }
 
     private static Progress? GiveUp(ClusterScope scope, string name, string node)

@@ -37,7 +37,7 @@ internal sealed record VolumesAddOn() : AddOn(AddOnManifests.Volumes, "the volum
         var names = string.Join(", ", used);
         throw new ConfigurationException($"The volumes of cluster '{scope.Cluster}'", "addOns.volumes",
             $"They cannot be switched off while some exist: {names}. "
-            + "Delete their claims and snapshots, then retry the step.");
+            + "Delete their PVCs and snapshots, then retry the step.");
     }
 
     protected override string? TextOf(string placeholder, AddOnValues values) =>

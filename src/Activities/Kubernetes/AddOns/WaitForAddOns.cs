@@ -34,7 +34,7 @@ public sealed class WaitForAddOns : ClusterActivity, IPreviewed
         if (waiting.Count > 0)
         {
             await RemoveLeftCordonsAsync(scope, api);
-            return Progress.NotYet($"Add-ons are starting: {string.Join(", ", waiting)}");
+            return Progress.NotYet(new Cause.PodsNotReady(), $"Add-ons are starting: {string.Join(", ", waiting)}");
         }
 
         foreach (var name in missing)

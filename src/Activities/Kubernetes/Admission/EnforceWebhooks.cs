@@ -18,9 +18,10 @@ public sealed class EnforceWebhooks : ClusterActivity, IPreviewed, IOnlyChanges
         var open = await EnforceAsync(scope);
         if (open.Count == 0 || !scope.Context.Get(Wait))
             return Progress.Done;
-        return Progress.UntilCommand(
+        var waiting = Progress.UntilCommand(
             $"These webhooks have no ready backend, and still fail open: {string.Join(", ", open)}. "
             + $"Once it is ready, `masterplan bootstrap {scope.Cluster}` lets them fail closed again");
+        return waiting with { Cause = new Cause.WebhookDown() };
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);

@@ -26,7 +26,7 @@ public sealed class RelaxWebhooks : ClusterActivity, IPreviewed, IOnlyChanges
             }
         }
 
-        return Progress.NotYet($"No API server answers yet: {silence}");
+        return Progress.NotYet(new Cause.ApiUnavailable(), $"No API server answers yet: {silence}");
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) =>

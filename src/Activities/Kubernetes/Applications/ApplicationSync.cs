@@ -111,7 +111,11 @@ internal sealed class ApplicationSync(ClusterScope scope, KubernetesApi api, IRe
         {
             // The messages of Helm and of the API server may quote a secret, so the fault is not kept as the inner exception.
             var message = $"{(inventory.IsChart ? "Chart" : "Manifest")} '{inventory.Name}': {secrets.Hide(fault.Message)}";
-            throw fault is NotYetException ? new NotYetException(message) : new ApplicationFailedException(message, fault.IsTransient);
+            var cause = fault.Cause is Cause.OfNode or Cause.ApiUnavailable ? fault.Cause : new Cause.ApplicationFails();
+            if (fault is NotYetException)
+                throw new NotYetException(cause, message);
+
+            throw new ApplicationFailedException(message, fault.IsTransient) { Cause = cause };
         }
     }
 

@@ -171,7 +171,7 @@ internal sealed class Helm(ClusterScope scope, Inventory chart)
                 return await scope.OpenAsync(master.Name);
         }
 
-        throw new NotYetException("No API server is ready");
+        throw new NotYetException(new Cause.ApiUnavailable(), "No API server is ready");
     }
 
     private NodeFile Credentials()

@@ -36,7 +36,7 @@ internal static class PendingDrain
     }
 
     /// <summary>
-    /// Spare workers take the pods of the first drains.
+    /// Surge nodes take the pods of the first drains.
     /// Once a worker of the pool is done, later pods should go there.
     /// </summary>
     public static async Task SteerAsync(ClusterScope scope, KubernetesApi api, V1Node drained)

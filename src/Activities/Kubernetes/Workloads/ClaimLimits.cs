@@ -37,7 +37,7 @@ internal static class ClaimLimits
 
     private static string? BrokenBy(JsonNode claim)
     {
-        var title = $"claim '{claim.String("metadata.name")}'";
+        var title = $"PVC '{claim.String("metadata.name")}'";
         if (claim.Strings("spec.accessModes").FirstOrDefault(mode => mode is "ReadWriteMany" or "ReadOnlyMany") is { } shared)
             return $"{title} asks for {shared}, but only one node can use a volume of Exoscale. Use ReadWriteOnce, or a file server";
 

@@ -18,7 +18,7 @@ internal static class NodeFit
     ];
 
     /// <summary>
-    /// Whether an extra replica is worth a try. Only the scheduler knows whether it starts.
+    /// Whether a surge pod is worth a try. Only the scheduler knows whether it starts.
     /// </summary>
     public static bool HasRoom(Workload workload, IEnumerable<V1Node> nodes, string drained)
     {

@@ -115,7 +115,7 @@ internal sealed class PodNeeds(
             .Concat(classes.Select(Workload.NameOf))
             .ToList();
         if (offered.Count == 0)
-            return "no StorageClass or PersistentVolume serves its claim. Set addOns.volumes";
+            return "no StorageClass or PersistentVolume serves its PVC. Set addOns.volumes";
 
         var unknown = claims.SelectMany(claim => claim.Strings("spec.storageClassName")).Except(offered);
         return unknown.Select(name => $"StorageClass '{name}' does not exist").FirstOrDefault();

@@ -63,7 +63,7 @@ internal sealed record Workload(WorkloadId Id, IReadOnlyList<V1Pod> Pods)
         ];
     }
 
-    /// <summary>Reads only what an extra replica depends on.</summary>
+    /// <summary>Reads only what a surge pod depends on.</summary>
     public static async Task<IReadOnlyList<Workload>> ReadAsync(
         KubernetesApi api, string space, CancellationToken cancellationToken)
     {

@@ -64,4 +64,7 @@ public sealed class PinnedDownloads(HttpMessageHandler connection) : IDisposable
     }
 }
 
-internal sealed class DownloadException(string message, bool isTransient) : MasterplanException(message, isTransient);
+internal sealed class DownloadException(string message, bool isTransient) : MasterplanException(message, isTransient)
+{
+    private protected override Cause UsualCause => new Cause.DownloadFails();
+}

@@ -17,7 +17,8 @@ internal sealed class SharedDownloads(IArtifactSource source, TimeProvider clock
         await ((Task)download.WaitAsync(Patience, clock, cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
         if (!download.IsCompleted)
-            throw new NotYetException($"Downloading '{url}' to pin its checksum: {source.ProgressOf(url) ?? "no answer yet"}");
+            throw new NotYetException(
+                new Cause.DownloadFails(), $"Downloading '{url}' to pin its checksum: {source.ProgressOf(url) ?? "no answer yet"}");
         // A failure stays until a step has seen it.
         if (!download.IsCompletedSuccessfully)
             _downloads.TryRemove(new(url, shared));

@@ -63,4 +63,9 @@ public sealed class NodeException(string message, bool isTransient, Exception? i
 {
     /// <summary>The node answered, but did not accept the cluster's SSH key.</summary>
     public bool IsKeyRefused { get; init; }
+
+    private protected override Cause UsualCause => new Cause.NodeRefuses();
+
+    internal static NodeException Unreachable(string node, string message, Exception? inner = null) =>
+        new(message, isTransient: true, inner) { Cause = new Cause.NodeUnreachable(node) };
 }

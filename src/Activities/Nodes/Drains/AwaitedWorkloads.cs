@@ -51,4 +51,7 @@ internal sealed record AwaitedWorkloads(string Document, IReadOnlyList<WorkloadI
 }
 
 internal sealed class WorkloadException(string message)
-    : MasterplanException(message, isTransient: false, exitCode: 15);
+    : MasterplanException(message, isTransient: false, exitCode: 15)
+{
+    private protected override Cause UsualCause => new Cause.WorkloadAtRisk();
+}

@@ -109,7 +109,7 @@ internal static class DiskData
 
     private static Loss LossOf(V1PersistentVolume volume, string node)
     {
-        var owner = volume.Spec.ClaimRef is { } claim ? $" of claim '{claim.NamespaceProperty}/{claim.Name}'" : "";
+        var owner = volume.Spec.ClaimRef is { } claim ? $" of PVC '{claim.NamespaceProperty}/{claim.Name}'" : "";
         var text = $"PersistentVolume '{volume.Name()}'{owner} loses its data, which is on the disk of '{node}'.";
         var key = $"{node}/{volume.Name()}/{volume.Spec.ClaimRef?.NamespaceProperty}/{volume.Spec.ClaimRef?.Name}";
         return new(LossKind.LocalData, key, text);

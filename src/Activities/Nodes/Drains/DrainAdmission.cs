@@ -31,7 +31,7 @@ internal sealed class DrainAdmission(ClusterScope scope, KubernetesApi api, V1No
 
         await Freeze.PassAsync(scope, name);
         if (await new DrainAdmission(scope, api, node).ReserveAsync() is { } refusal)
-            return Progress.NotYet(refusal);
+            return Progress.NotYet(new Cause.RunInTheWay(), refusal);
 
         scope.Context.SetProperty(AdmittedProperty, true);
         return Progress.Done;

@@ -71,11 +71,11 @@ internal sealed class DrainForecast(ClusterPlan plan, IReadOnlyCollection<string
     public static bool IsInBackground(WorkloadId id) =>
         id.Namespace == "kube-system" && BackgroundAddOns.Contains(id.Name);
 
-    /// <summary>Why a workload never gets an extra replica. Null if it may.</summary>
+    /// <summary>Why a workload never gets a surge pod. Null if it may.</summary>
     public string? Exemption(Workload workload)
     {
         if (workload.Deployment?["spec"] is not { } spec)
-            return $"a {workload.Id.Kind} gets no extra replica";
+            return $"a {workload.Id.Kind} gets no surge pod";
         if (workload.ExclusiveClaim is { } claim)
             return $"its volume '{claim}' is ReadWriteOnce";
         if ($"{spec["strategy"]?["type"]}" == "Recreate")
@@ -245,7 +245,7 @@ internal sealed class DrainForecast(ClusterPlan plan, IReadOnlyCollection<string
 
     private static WorkloadForecast WithExtraReplica(Workload workload)
     {
-        var reason = "an extra replica starts first";
+        var reason = "a surge pod starts first";
         var managers = FieldOwners.Managers(workload.Deployment!, "replicas");
         if (managers.FirstOrDefault(GitOps.Contains) is { } manager)
             reason += $". The run stops if '{manager}' resets the number";

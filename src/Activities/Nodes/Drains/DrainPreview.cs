@@ -100,7 +100,7 @@ internal sealed class DrainPreview
     }
 
     /// <summary>
-    /// Also lists the extra replicas, the pods that do not return, and those that stop the run.
+    /// Also lists the surge pods, the pods that do not return, and those that stop the run.
     /// </summary>
     public async Task<IReadOnlyList<WorkloadForecast>> ForecastAsync()
     {

@@ -4,7 +4,7 @@ using Masterplan.Activities.Workloads;
 
 namespace Masterplan.Activities.Drains;
 
-/// <summary>The extra replica of a Deployment, for the drain of one node.</summary>
+/// <summary>The surge pod of a Deployment, for the drain of one node.</summary>
 internal sealed record ExtraReplica(WorkloadId Workload, string Run, string Node, IReadOnlyList<RaisedField> Fields)
 {
     /// <summary>Until then, a lower number means an interrupted attempt, not a reset.</summary>

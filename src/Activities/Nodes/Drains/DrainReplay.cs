@@ -22,7 +22,7 @@ internal sealed class Fate
     /// <summary>At some drain, no replica serves on another node.</summary>
     public bool IsAlone { get; set; }
 
-    /// <summary>An extra replica would be needed, and could not start.</summary>
+    /// <summary>An surge pod would be needed, and could not start.</summary>
     public bool LacksRoom { get; set; }
 
     /// <summary>Why the pods that its budget waits for do not start.</summary>

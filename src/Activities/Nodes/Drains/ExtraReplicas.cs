@@ -17,7 +17,7 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
     private readonly CancellationToken _token = scope.CancellationToken;
     private IReadOnlyList<V1Node> _nodes = [];
 
-    /// <summary>The Deployments that have an extra replica for this drain.</summary>
+    /// <summary>The Deployments that have a surge pod for this drain.</summary>
     public HashSet<WorkloadId> Raised { get; } = [];
 
     public static Change Adding(WorkloadId id) =>
@@ -69,7 +69,7 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
         return workloads;
     }
 
-    /// <summary>Undoes what ended runs have left. The drains of active runs share their extra replicas.</summary>
+    /// <summary>Undoes what ended runs have left. The drains of active runs share their surge pods.</summary>
     private async Task<List<ExtraReplica>> AdoptAsync()
     {
         var extras = await _records.ReplicasAsync(scope.Cluster, _token);
@@ -219,7 +219,7 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
         var who = managers.Count == 0 ? "an unknown field manager" : $"the field manager '{names}'";
         var what = field.Name == RaisedField.Replicas ? "its replicas" : $"the {field.Name} of its autoscaler";
 
-        return $"{extra.Workload} needs an extra replica for the drain of '{_name}', but {who} has reset {what} twice. "
+        return $"{extra.Workload} needs a surge pod for the drain of '{_name}', but {who} has reset {what} twice. "
             + "Its pod was not evicted.";
     }
 
@@ -242,7 +242,7 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
         scope.Warn($"No other replica of {workload.Id} was ready after {minutes} min{Cause(workload)}. "
             + $"The drain of '{_name}' continues without one.");
 
-        // The next attempt sees the budget without the extra replica.
+        // The next attempt sees the budget without the surge pod.
         return Awaited(workload);
     }
 

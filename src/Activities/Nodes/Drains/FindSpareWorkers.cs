@@ -6,7 +6,7 @@ using Masterplan.Activities.Steps;
 namespace Masterplan.Activities.Lifecycle.Spares;
 
 [Activity("Masterplan", "Clusters", "Lists the cluster's surge nodes, also those that an earlier run has left.",
-    DisplayName = "Find spare workers")]
+    DisplayName = "Find surge nodes")]
 public sealed class FindSpareWorkers : ClusterActivity, IPreviewed
 {
     [Output(DisplayName = "Spares", Description = "The names of the surge nodes.")]

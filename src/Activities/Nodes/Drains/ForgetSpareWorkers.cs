@@ -6,7 +6,7 @@ using Masterplan.Activities.Steps;
 namespace Masterplan.Activities.Lifecycle.Spares;
 
 [Activity("Masterplan", "Clusters", "Removes surge nodes whose instances are gone from Masterplan's state.",
-    DisplayName = "Forget spare workers")]
+    DisplayName = "Forget surge nodes")]
 public sealed class ForgetSpareWorkers : ClusterActivity, IUnplanned
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)

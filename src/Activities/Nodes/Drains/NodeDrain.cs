@@ -27,7 +27,7 @@ internal static class NodeDrain
             return node;
 
         var message = $"Node '{name}' is not registered with cluster '{scope.Cluster}'.";
-        throw new KubernetesException(message, isTransient: false) { Cause = Causes.NotRegistered };
+        throw new KubernetesException(message, isTransient: false) { Cause = new Cause.NotRegistered(name) };
     }
 
     // Accepted evictions are enough on an unready node that leaves for good, as no kubelet ends its pods.
@@ -96,10 +96,10 @@ internal static class NodeDrain
     private static Progress Wait(string name, List<V1Pod> leaving, string? refusal, TimeSpan? delay)
     {
         if (refusal is not null)
-            return Progress.NotYet($"Draining '{name}': {refusal}", delay);
+            return Progress.NotYet(new Cause.NotDrained(), $"Draining '{name}': {refusal}", delay);
 
         var count = leaving.Count == 1 ? "1 pod is" : $"{leaving.Count} pods are";
-        return Progress.NotYet($"{count} leaving '{name}': {FirstNames(leaving)}", delay);
+        return Progress.NotYet(new Cause.NotDrained(), $"{count} leaving '{name}': {FirstNames(leaving)}", delay);
     }
 
     private static List<V1Pod> FoundAtStart(ActivityExecutionContext context, IEnumerable<V1Pod> pods)

@@ -8,7 +8,7 @@ namespace Masterplan.Activities.Lifecycle.Spares;
 
 [Activity("Masterplan", "Clusters",
     "Names and records the surge nodes that maintenance.maxSurge and the account's quota allow for the drains of some workers.",
-    DisplayName = "Plan spare workers")]
+    DisplayName = "Plan surge nodes")]
 public sealed class PlanSpareWorkers : ClusterActivity, IPreviewed
 {
     [Input(DisplayName = "Workers", Description = "The names of the workers that will be drained.")]
@@ -36,7 +36,7 @@ public sealed class PlanSpareWorkers : ClusterActivity, IPreviewed
         if (scope.Preview is null)
             Record(scope, spares.Workers);
         else if (spares.LacksQuota)
-            scope.Warn("More spare workers start if the quota has room when the run reaches the workers.");
+            scope.Warn("More surge nodes start if the quota has room when the run reaches the workers.");
 
         scope.Context.Set(Spares, spares.Workers.Select(spare => spare.Name).ToList());
         scope.Context.Set(Pending, pending);

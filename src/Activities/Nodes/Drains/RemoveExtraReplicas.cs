@@ -8,7 +8,7 @@ namespace Masterplan.Activities.Kubernetes.Drain;
 [Activity("Masterplan", "Kubernetes",
     "Removes the surge pods that interrupted drains have left. "
         + "Keeps a number that somebody else has set since.",
-    DisplayName = "Remove extra replicas")]
+    DisplayName = "Remove surge pods")]
 public sealed class RemoveExtraReplicas : ClusterActivity, IPreviewed, IOnlyChanges
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)

@@ -6,7 +6,7 @@ using Masterplan.Exoscale;
 namespace Masterplan.Activities.Drains;
 
 /// <summary>
-/// The spare workers for some drains. The shortage says why there are fewer than the spec asks for.
+/// The surge nodes for some drains. The shortage says why there are fewer than the spec asks for.
 /// </summary>
 internal sealed record SparePlan(IReadOnlyList<PlannedNode> Workers, string? Shortage = null)
 {
@@ -35,7 +35,7 @@ internal sealed record SparePlan(IReadOnlyList<PlannedNode> Workers, string? Sho
         return Of(plan, drained, existing, quota?.Free ?? long.MaxValue);
     }
 
-    /// <summary>A spare worker that an earlier run has left needs no more quota.</summary>
+    /// <summary>A surge node that an earlier run has left needs no more quota.</summary>
     public static SparePlan Of(
         ClusterPlan plan,
         IReadOnlyCollection<string> drained,
@@ -57,7 +57,7 @@ internal sealed record SparePlan(IReadOnlyList<PlannedNode> Workers, string? Sho
         else if (addressed.Count < named.Count)
             cause = "network.podCidr has no more /24 networks";
 
-        var shortage = $"Only {granted.Count} of the {wanted.Count} spare workers start, because {cause}.";
+        var shortage = $"Only {granted.Count} of the {wanted.Count} surge nodes start, because {cause}.";
         return new(granted, $"maintenance.maxSurge: {shortage}") { LacksQuota = refused.Count > 0 };
     }
 

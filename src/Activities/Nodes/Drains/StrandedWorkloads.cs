@@ -43,7 +43,7 @@ internal static class StrandedWorkloads
             return new WorkloadException($"{text}.");
 
         DurableActivity.RenewDeadline(scope.Context);
-        return NotYetException.Of(Progress.NotYet(text));
+        return NotYetException.Of(Progress.NotYet(new Cause.WorkloadAtRisk(), text));
     }
 
     private static async Task<Shortfall?> ShortfallAsync(ClusterScope scope, KubernetesApi api, MovedWorkloads moved, Move move)

@@ -36,7 +36,7 @@ internal sealed class TurnDrain(ClusterScope scope, string node, OwedDrain owed,
         if (owed.Staying == Unfinished)
             return new(new(IsDrained: true));
 
-        // The last attempt of a repeated drain finds the node empty, and removes its extra replicas.
+        // The last attempt of a repeated drain finds the node empty, and removes its surge pods.
         if (NodeDrain.HasBegun(scope.Context))
             return new(new(IsDrained: false));
 

@@ -97,7 +97,7 @@ public sealed class WaitForWorkloads : ClusterActivity, IUnplanned, ISafeguard
         {
             RenewDeadline(scope.Context);
             var pause = Math.Clamp(Spent(scope.Context).Ticks / 3, ShortestPause.Ticks, LongestPause.Ticks);
-            return Progress.NotYet(text, TimeSpan.FromTicks(pause));
+            return Progress.NotYet(new Cause.WorkloadAtRisk(), text, TimeSpan.FromTicks(pause));
         }
 
         // A suspended replacement of a master would keep other runs from fixing the problem.

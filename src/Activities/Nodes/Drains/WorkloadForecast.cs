@@ -11,7 +11,7 @@ public sealed record WorkloadForecast(
     public const string Interrupted = "interrupted";
     public const string Blocks = "blocks";
 
-    /// <summary>Whether it gets an extra replica before a pod is evicted.</summary>
+    /// <summary>Whether it gets a surge pod before a pod is evicted.</summary>
     public bool ExtraReplica { get; init; }
 
     /// <summary>It moves, and is interrupted if its replicas start slowly.</summary>
@@ -31,8 +31,8 @@ public sealed record WorkloadForecast(
 
     public override string ToString() => Outcome switch
     {
-        Moves when MayHaveGap => $"{Id} moves, perhaps with a gap: {Reason}.",
-        Moves => $"{Id} moves without a gap: {Reason}.",
+        Moves when MayHaveGap => $"{Id} moves, perhaps with downtime: {Reason}.",
+        Moves => $"{Id} moves without downtime: {Reason}.",
         Interrupted => $"{Id} is interrupted: {Reason}.",
         _ => $"{Id} blocks the drain: {Reason}.",
     };

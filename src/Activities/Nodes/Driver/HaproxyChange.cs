@@ -66,7 +66,7 @@ internal sealed class HaproxyChange(ClusterScope scope, INode node, NodeConfigur
 
             await scope.RemoveAsync(node, [relay.Manifest.Path]);
             if (scope.Preview is null)
-                return Progress.NotYet($"An earlier {relay.Name} on '{node.Name}' is stopping", UntilStopped);
+                return Progress.NotReady(node.Name, $"An earlier {relay.Name} on '{node.Name}' is stopping", UntilStopped);
         }
 
         if (!isDue)
@@ -142,7 +142,7 @@ internal sealed class HaproxyChange(ClusterScope scope, INode node, NodeConfigur
         if (scope.Preview is not null || await CountListenersAsync() > 1)
             return Progress.Done;
 
-        return Progress.NotYet($"Static pod '{newer.Name}' on '{node.Name}' does not listen yet");
+        return Progress.NotReady(node.Name, $"Static pod '{newer.Name}' on '{node.Name}' does not listen yet");
     }
 
     /// <summary>An haproxy that does not run reads its files when it starts.</summary>

@@ -161,7 +161,7 @@ internal sealed class NodeDriver(ClusterScope scope, INode node, NodeConfigurati
 
         var api = await scope.FindApiServerAsync();
         if (api is null)
-            return Progress.NotYet("No API server is ready");
+            return Progress.NotYet(new Cause.ApiUnavailable(), "No API server is ready");
 
         var registered = await NodeDrain.RegisteredAsync(scope, api, node.Name);
         return await NodeDrain.AdvanceAsync(scope, api, registered);
@@ -208,7 +208,7 @@ internal sealed class NodeDriver(ClusterScope scope, INode node, NodeConfigurati
     private Progress WaitForInfraEtcd()
     {
         if (_changes.RestartsInfraEtcd)
-            return Progress.NotYet($"infra-etcd on '{node.Name}' is restarting");
+            return Progress.NotReady(node.Name, $"infra-etcd on '{node.Name}' is restarting");
 
         return Progress.Done;
     }
@@ -217,7 +217,7 @@ internal sealed class NodeDriver(ClusterScope scope, INode node, NodeConfigurati
     {
         var unready = await node.UnreadyAsync(SettingsFiles.UnitsAtRisk(desired), scope.CancellationToken);
         if (unready.Count > 0)
-            return Progress.NotYet($"{unready[0]} is starting");
+            return Progress.NotReady(node.Name, $"{unready[0]} is starting");
 
         return Progress.Done;
     }

@@ -48,7 +48,7 @@ internal sealed class ProxyRestart(ClusterScope scope, INode node)
         }
     }
 
-    private Progress Starting => Progress.NotYet($"kube-proxy on '{node.Name}' is starting");
+    private Progress Starting => Progress.NotReady(node.Name, $"kube-proxy on '{node.Name}' is starting");
 
     public void NoteKubeletRestart() => SinceKubeletRestart.Restart();
 
@@ -74,7 +74,7 @@ internal sealed class ProxyRestart(ClusterScope scope, INode node)
         if (left <= TimeSpan.Zero)
             return Progress.Done;
 
-        return Progress.NotYet($"The kubelet on '{node.Name}' is starting", left);
+        return Progress.NotReady(node.Name, $"The kubelet on '{node.Name}' is starting", left);
     }
 
     public async Task<Progress> WaitUntilListeningAsync()

@@ -98,7 +98,8 @@ internal sealed class RestartQueue(ClusterScope scope)
 
         var health = await EtcdObserver.ObserveAsync(scope, EtcdCluster.Infra);
         if (!health.HasQuorum)
-            throw new NotYetException($"flanneld on '{failed.Node}' has not started without infra-etcd: {health.Summary}");
+            throw new NotYetException(
+                new Cause.EtcdUnhealthy(), $"flanneld on '{failed.Node}' has not started without infra-etcd: {health.Summary}");
     }
 
     private async Task<bool> IsOverdueAsync(Place place, bool isUrgent) =>
@@ -116,7 +117,7 @@ internal sealed class RestartQueue(ClusterScope scope)
             return start.IsDone ? await WaitForProgramsAsync(node, []) : start;
         }
 
-        return stopped is null ? null : Progress.NotYet($"{stopped} on '{node.Name}' is starting");
+        return stopped is null ? null : Progress.NotReady(node.Name, $"{stopped} on '{node.Name}' is starting");
     }
 
     private async Task<string?> FindStoppedAsync(INode node)
@@ -149,7 +150,7 @@ internal sealed class RestartQueue(ClusterScope scope)
         if (held.Count < Width || held.Exists(place => place.Node == node))
             return null;
         var first = held.MinBy(place => place.TakenAt)!;
-        return Progress.NotYet($"Node '{node}' waits until '{first.Node}' has restarted its programs");
+        return Progress.NotReady(first.Node, $"Node '{node}' waits until '{first.Node}' has restarted its programs");
     }
 
     private Place? PlaceOf(INode node) => Read().Find(place => place.Node == node.Name);

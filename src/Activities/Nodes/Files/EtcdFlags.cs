@@ -59,6 +59,6 @@ public sealed record EtcdCluster(string Id, int ClientPort, int PeerPort, int Me
     {
         "infra" => Infra,
         "kubernetes" => Kubernetes,
-        _ => throw new ConfigurationException("The etcd cluster", "", $"'{id}' is neither 'infra' nor 'kubernetes'."),
+        _ => throw new ConfigurationException("The etcd cluster", "", $"'{id}' is neither 'infra' nor 'kubernetes'.") { Value = id },
     };
 }

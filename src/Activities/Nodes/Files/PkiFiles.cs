@@ -92,10 +92,10 @@ internal static class PkiFiles
         TextFile.Secret($"{path}.key", Issued(context, profile).PrivateKey),
     ];
 
-    /// <summary>The records lack the certificates of an adopted node until its next bootstrap.</summary>
+    /// <summary>Masterplan's state lacks the certificates of an adopted node until its next bootstrap.</summary>
     private static IssuedCertificate Issued(NodeContext context, string profile) =>
         context.Certificates.GetValueOrDefault(profile) ?? throw new NodeException(
-            $"The records lack the certificate '{profile}' of '{context.Node.Name}'. "
+            $"Masterplan's state lacks the certificate '{profile}' of '{context.Node.Name}'. "
                 + $"`masterplan bootstrap {context.Plan.Name}` issues it.",
             isTransient: false);
 }

@@ -42,4 +42,7 @@ internal static class ImagePrograms
     }
 }
 
-internal sealed class UnfitImageException(string message) : MasterplanException(message, isTransient: false);
+internal sealed class UnfitImageException(string message) : MasterplanException(message, isTransient: false)
+{
+    private protected override Cause UsualCause => new Cause.UnfitImage();
+}

@@ -80,4 +80,7 @@ internal sealed record Silence(InstanceState State, PortState? Ssh, int OtherPor
 }
 
 internal sealed class SilentInstanceException(string message)
-    : MasterplanException(message, isTransient: false);
+    : MasterplanException(message, isTransient: false)
+{
+    private protected override Cause UsualCause => new Cause.NeverAnswered();
+}

@@ -49,7 +49,7 @@ internal sealed record ProgramFault(string Program, string? Error = null)
 
     /// <summary>For a step that needs the program. It is transient, because a person may restore the program.</summary>
     public NodeException ToException(string node) =>
-        new(Describe(node), isTransient: true) { Cause = IsTooSlow ? null : Causes.ProgramMissing };
+        new(Describe(node), isTransient: true) { Cause = IsTooSlow ? null : new Cause.ProgramMissing(node) };
 
     /// <summary>Adds what Masterplan cannot do without the program.</summary>
     public string DescribeWithEffect(string node) => NodePrograms.Find(Program) is { } known

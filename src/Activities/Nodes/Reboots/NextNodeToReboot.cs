@@ -38,7 +38,7 @@ public sealed class NextNodeToReboot : ClusterActivity, IPreviewed
 
         // A run that skips every node would succeed without having done anything.
         if (scope.Preview is null && built.Count > 0 && built.All(node => survey.Away.ContainsKey(node.Name)))
-            return Progress.NotYet($"No node answers. {survey.Away[built[0].Name]}");
+            return Progress.NotYet(new Cause.NodeUnreachable(built[0].Name), $"No node answers. {survey.Away[built[0].Name]}");
 
         var rows = await scope.Registry.NodesAsync(scope.Cluster, scope.CancellationToken);
         var expected = scope.Tempo.ToReal(Expected(rows));

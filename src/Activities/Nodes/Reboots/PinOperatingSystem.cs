@@ -71,7 +71,7 @@ public sealed class PinOperatingSystem : ClusterActivity, IPreviewed, IOnlyChang
 
         // A busy engine ignores a request, and reports the end of its own update as a success.
         if (state is not (Idle or Waiting) && scope.Preview is null)
-            return Progress.NotYet($"Node '{node.Name}' is installing another update of Flatcar");
+            return Progress.NotYet(new Cause.DownloadFails(), $"Node '{node.Name}' is installing another update of Flatcar");
 
         // A reset makes the engine idle, but leaves the boot order as it is.
         var running = ValueOf(release, "VERSION_ID");

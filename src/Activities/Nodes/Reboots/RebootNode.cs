@@ -59,10 +59,10 @@ public sealed class RebootNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrup
             return await RebootAsync(scope, node, boot, hasUpdate);
 
         if (await StoppedAsync(scope, node) is { } stopped)
-            return Progress.NotYet($"Node '{name}' has booted; {stopped} is not active yet");
+            return Progress.NotReady(name, $"Node '{name}' has booted; {stopped} is not active yet");
 
         if (!await HasReportedAsync(scope, name, boot))
-            return Progress.NotYet($"Node '{name}' has booted; its kubelet has not reported since");
+            return Progress.NotReady(name, $"Node '{name}' has booted; its kubelet has not reported since");
 
         // A wait at the interlock before the reboot must use up neither the time for Traefik nor the deadline.
         var sinceReport = new StepTimer(scope.Context, "IngressAwaitedSince");
@@ -70,7 +70,7 @@ public sealed class RebootNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrup
             RenewDeadline(scope.Context);
         if (scope.Plan.Spec.AddOns.Ingress == IngressRules.Traefik && sinceReport.Measure() < IngressPatience
             && await TraefikAddOn.StartingAsync(scope, await scope.AnyApiServerAsync(), name) is { } starting)
-            return Progress.NotYet(starting);
+            return Progress.NotReady(name, starting);
 
         return Progress.Done;
     }
@@ -124,7 +124,7 @@ public sealed class RebootNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrup
                 () => node.MustRunAsync(scope.CancellationToken, "systemctl", "reboot"));
         }
 
-        return Progress.NotYet($"Node '{node.Name}' is rebooting", TimeSpan.FromSeconds(5));
+        return Progress.NotYet(new Cause.NodeUnreachable(node.Name), $"Node '{node.Name}' is rebooting", TimeSpan.FromSeconds(5));
     }
 
     private static async Task BeginTrialAsync(ClusterScope scope, INode node)

@@ -55,7 +55,7 @@ public sealed class TakeRebootLock : NodeActivity, IPreviewed, IDisruptsNode, IS
             return Progress.Done;
 
         await ReleaseUnreservedAsync(scope, holders);
-        return Progress.UntilCommand(await RefusalAsync(scope, holders));
+        return Progress.UntilCommand(await RefusalAsync(scope, holders)) with { Cause = new Cause.LockHeld(holders[0]) };
     }
 
     /// <summary>Null if the machine holds the lock now; otherwise its holders.</summary>

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Reboots;
 
@@ -16,8 +17,8 @@ internal sealed record UpdateTrial(string Version, string Node, string Run, stri
 
     public static string RetryCommand(string cluster) => $"maintenance {cluster} --now --retry-update";
 
-    public static string Advice(string cluster) =>
-        $"Pin another version in the spec. If the update was not the cause, run `masterplan {RetryCommand(cluster)}`.";
+    public static HintedText Advice(string cluster) =>
+        $"Pin another version in the spec. If the update was not the cause, run {Hint.Of(RetryCommand(cluster))}.";
 
     /// <summary>The newest is last.</summary>
     public static async Task<IReadOnlyList<UpdateTrial>> ListAsync(ClusterScope scope) =>

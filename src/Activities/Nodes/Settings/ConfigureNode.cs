@@ -211,7 +211,7 @@ public sealed class ConfigureNode : NodeActivity, IPreviewed, IOnlyChanges
         var others = await JoinEtcd.InServiceAsync(scope, node.Name);
         if (others.Count < scope.Plan.Masters.Count - 1)
             return Progress.NotYet(
-                $"Node '{node.Name}' waits to be changed until all other masters are configured");
+                Cause.AllMasters, $"Node '{node.Name}' waits to be changed until all other masters are configured");
 
         return await change.WaitForOthersAsync(node);
     }

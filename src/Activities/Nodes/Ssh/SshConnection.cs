@@ -51,15 +51,19 @@ internal sealed class SshConnection(NodeTarget target, Func<CancellationToken, T
         Drop();
         cancellationToken.ThrowIfCancellationRequested();
         if (broken is not null)
-            throw new NodeException($"The connection to node '{target.Name}' at {target.Address} broke: {broken.Message}",
-                isTransient: true, broken);
-        throw new NodeException(
-            first == late
-                ? $"'{command.Title}' on node '{target.Name}' did not end "
-                    + $"within {command.Limit.TotalSeconds:0} s. See there what it waits for (`ps`, `journalctl`); the node ends it soon."
-                : $"Node '{target.Name}' at {target.Address} fell silent during '{command.Title}': it has not answered "
-                    + $"for {(KeepAlive + AnswerTime).TotalSeconds:0} s. See whether it has power and network.",
-            isTransient: true);
+        {
+            var message = $"The connection to node '{target.Name}' at {target.Address} broke: {broken.Message}";
+            throw NodeException.Unreachable(target.Name, message, broken);
+        }
+
+        if (first == late)
+        {
+            throw new NodeException($"'{command.Title}' on node '{target.Name}' did not end within {command.Limit.TotalSeconds:0} s. "
+                + "See there what it waits for (`ps`, `journalctl`); the node ends it soon.", isTransient: true);
+        }
+
+        throw NodeException.Unreachable(target.Name, $"Node '{target.Name}' at {target.Address} fell silent during '{command.Title}': "
+            + $"it has not answered for {(KeepAlive + AnswerTime).TotalSeconds:0} s. See whether it has power and network.");
     }
 
     public void Dispose()
@@ -82,8 +86,8 @@ internal sealed class SshConnection(NodeTarget target, Func<CancellationToken, T
         {
             Abandon(connecting);
             cancellationToken.ThrowIfCancellationRequested();
-            throw new NodeException($"Node '{target.Name}' at {target.Address} cannot be reached "
-                + $"over SSH: it did not accept the connection within {ConnectLimit.TotalSeconds:0} s", isTransient: true, exception);
+            throw NodeException.Unreachable(target.Name, $"Node '{target.Name}' at {target.Address} cannot be reached "
+                + $"over SSH: it did not accept the connection within {ConnectLimit.TotalSeconds:0} s", exception);
         }
     }
 

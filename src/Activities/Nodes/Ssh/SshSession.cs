@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using Masterplan.Activities.Steps;
 using Renci.SshNet;
 using Renci.SshNet.Common;
 
@@ -47,6 +48,7 @@ internal sealed class SshSession(SshClient client, ForwardedPortLocal? way) : IS
                 exception is not SshAuthenticationException, exception)
             {
                 IsKeyRefused = exception is SshAuthenticationException,
+                Cause = exception is SshAuthenticationException ? null : new Cause.NodeUnreachable(target.Name),
             };
         }
         catch

@@ -96,7 +96,7 @@ internal static class Peers
         var mesh = await Mesh.ReadAsync(scope);
         var silent = mesh.Nodes.FirstOrDefault(node => node.IsInService && update.Failures.ContainsKey(node.Name));
         if (silent is not null && new StepTimer(scope.Context, WaitsForPeersProperty).Measure() < PatienceWithOthers)
-            return Progress.NotYet($"Node '{silent.Name}' lacks the WireGuard key of '{name}'");
+            return Progress.NotYet(new Cause.NodeUnreachable(silent.Name), $"Node '{silent.Name}' lacks the WireGuard key of '{name}'");
 
         await StopWaitingAsync(scope, update);
         scope.Context.SetProperty(IsPeerProperty, true);

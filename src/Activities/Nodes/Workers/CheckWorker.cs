@@ -23,6 +23,6 @@ public sealed class CheckWorker : NodeActivity, IPreviewed
             return;
 
         var problem = $"It is a master. Replace it with `masterplan master-replace {scope.Cluster} {name}`.";
-        throw new ConfigurationException($"Node '{name}'", "", problem);
+        throw new ConfigurationException($"Node '{name}'", "", problem) { Input = "Node" };
     }
 }

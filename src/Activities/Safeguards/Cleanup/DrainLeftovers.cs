@@ -4,13 +4,13 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Activities.Kubernetes.Drain;
 
-/// <summary>The extra replicas and spare workers of runs that end early.</summary>
+/// <summary>The surge pods and surge nodes of runs that end early.</summary>
 public sealed class DrainLeftovers(IServiceProvider services)
 {
     private readonly DrainRecords _records = services.GetRequiredService<DrainRecords>();
 
     /// <summary>
-    /// Removes a run's extra replicas. False if something is left for the workflow drain-cleanup.
+    /// Removes a run's surge pods. False if something is left for the workflow drain-cleanup.
     /// </summary>
     public async Task<bool> TryUndoAsync(string cluster, string run, CancellationToken cancellationToken)
     {
@@ -21,7 +21,7 @@ public sealed class DrainLeftovers(IServiceProvider services)
     internal async Task<bool> HasSparesAsync(string cluster, CancellationToken cancellationToken) =>
         (await _records.SparesAsync(cluster, cancellationToken)).Count > 0;
 
-    /// <summary>Removes the extra replicas for the drain of one node.</summary>
+    /// <summary>Removes the surge pods for the drain of one node.</summary>
     public Task UndoDrainAsync(string cluster, string node, CancellationToken cancellationToken) =>
         RestoreAsync(cluster, extra => extra.Node == node, cancellationToken);
 
@@ -33,8 +33,8 @@ public sealed class DrainLeftovers(IServiceProvider services)
         var extras = await _records.ReplicasAsync(cluster, cancellationToken);
         List<string> found =
         [
-            .. spares.Select(spare => $"the spare worker '{spare.Name}'"),
-            .. extras.Select(extra => $"an extra replica of {extra.Workload}"),
+            .. spares.Select(spare => $"the surge node '{spare.Name}'"),
+            .. extras.Select(extra => $"a surge pod of {extra.Workload}"),
         ];
         if (found.Count == 0)
             return [];

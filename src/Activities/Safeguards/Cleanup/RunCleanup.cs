@@ -79,7 +79,7 @@ public sealed class RunCleanup(
         }
     }
 
-    /// <summary>Lists the cordons and extra replicas that the sweep removes at the end of the previewed run.</summary>
+    /// <summary>Lists the cordons and surge pods that the sweep removes at the end of the previewed run.</summary>
     internal static async Task PreviewAsync(
         Preview preview, IEnumerable<V1Node> nodes, IEnumerable<ExtraReplica> extras, Func<string, Task<bool>> isReservedBy)
     {

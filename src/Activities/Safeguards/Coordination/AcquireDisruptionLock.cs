@@ -33,8 +33,6 @@ public sealed class AcquireDisruptionLock : ClusterActivity, IUnplanned, ISafegu
         if (verdict.IsYes)
             return Progress.Done;
 
-        return Progress.NotYet(
-            $"Run '{holding.Owner}' holds the disruption lock until {holding.ExpiresAt:u}, "
-            + $"for {holding.Purpose}");
+        return holding.Wait();
     }
 }

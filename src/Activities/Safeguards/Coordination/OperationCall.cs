@@ -41,7 +41,7 @@ internal sealed class OperationCall(ActivityExecutionContext context, Func<strin
 
             var start = await _operations.StartAsync(request, token);
             if (start.Run is null)
-                return Progress.NotYet(start.Obstacle);
+                return Progress.NotYet(new Cause.RunInTheWay(), start.Obstacle);
             context.SetProperty(RunProperty, start.Run);
             return Working(start.Run);
         }

@@ -14,6 +14,6 @@ public sealed class WaitForOtherRuns : ClusterActivity, IUnplanned, ISafeguard
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var verdict = await scope.AskAsync(new Request.CleanUp(scope.Run));
-        return verdict.Refusal is { } refusal ? Progress.NotYet(refusal) : Progress.Done;
+        return verdict.Refusal is { } refusal ? Progress.NotYet(new Cause.RunInTheWay(), refusal) : Progress.Done;
     }
 }

@@ -17,6 +17,7 @@ namespace Masterplan.Activities.Runbooks;
 [Activity("Masterplan", "Nodes",
     "Waits until the cluster can do without the current node, and records the run's baseline.",
     DisplayName = "Check cluster")]
+[GeneralStep]
 public sealed class BeginNodeTurn : ClusterActivity, IPreviewed, ISafeguard
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
@@ -135,6 +136,6 @@ public sealed class BeginNodeTurn : ClusterActivity, IPreviewed, ISafeguard
             return null;
 
         RenewDeadline(scope.Context);
-        return Progress.NotYet(change);
+        return Progress.NotYet(new Cause.RunInTheWay(), change);
     }
 }

@@ -17,6 +17,7 @@ namespace Masterplan.Activities.Runbooks;
 /// <summary>The one way to change a node: around a shipped workflow, or around the body of a loop.</summary>
 [Browsable(false)]
 [Activity("Masterplan", "Nodes", "Changes one node, between its safeguards.", DisplayName = "Node's turn")]
+[GeneralStep]
 public sealed class NodeTurn : Frame, ICatchesFaults
 {
     internal const string IsGoneKey = "IsGone";

@@ -68,7 +68,7 @@ internal static class Safeguards
         // A recovery that finds no lost master must not wait for a control plane that it cannot repair.
         [WorkflowIds.RecoveryMasters] = Changing with { ReleasesLock = true },
 
-        // Spare workers must work before the first drain.
+        // Surge nodes must work before the first drain.
         [WorkflowIds.SparesLaunch] = new() { NotesBaseline = true, TestsNewNodes = true },
     };
 

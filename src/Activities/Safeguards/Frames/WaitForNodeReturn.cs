@@ -15,6 +15,7 @@ namespace Masterplan.Activities.Runbooks;
 [Activity("Masterplan", "Nodes",
     "Waits until a node is Ready. A master also needs its etcd members and its API server.",
     DisplayName = "Check node")]
+[GeneralStep]
 public sealed class WaitForNodeReturn : NodeActivity, IUnplanned, ISafeguard
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
@@ -35,11 +36,11 @@ public sealed class WaitForNodeReturn : NodeActivity, IUnplanned, ISafeguard
         if (node is null)
         {
             await WaitForNodesReady.RegisterAgainAsync(scope, name);
-            return Progress.NotYet($"Node '{name}' is not registered");
+            return Progress.NotReady(name, $"Node '{name}' is not registered");
         }
 
         if (!node.IsReady())
-            return Progress.NotYet($"Node '{name}' is not Ready: {node.WhyNotReady()}");
+            return Progress.NotReady(name, $"Node '{name}' is not Ready: {node.WhyNotReady()}");
         if (await RestartedKubelets.WaitAsync(scope, restarted.Intersect([name])) is { IsDone: false } starting)
             return starting;
         if (scope.Plan.Node(name).Role == NodeRole.Worker)
@@ -49,7 +50,7 @@ public sealed class WaitForNodeReturn : NodeActivity, IUnplanned, ISafeguard
         {
             var health = await EtcdObserver.ObserveAsync(scope, cluster);
             if (!health.HasQuorum || !health.Healthy.Contains(name))
-                return Progress.NotYet($"{cluster.Id}-etcd: {health.Summary}");
+                return Progress.NotYet(Cause.AllMasters, $"{cluster.Id}-etcd: {health.Summary}");
         }
 
         return await scope.WaitForApiServerAsync(name);

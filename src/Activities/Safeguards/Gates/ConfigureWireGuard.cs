@@ -128,7 +128,8 @@ public sealed class ConfigureWireGuard : ClusterActivity, IPreviewed
             return Progress.Done;
 
         var port = NetworkRules.WireGuardPortOf(mesh.State.Newest);
-        return Progress.NotYet($"WireGuard has no handshake between '{one}' and '{other}', on UDP port {port}");
+        return Progress.NotYet(
+            new Cause.ClusterUnhealthy(), $"WireGuard has no handshake between '{one}' and '{other}', on UDP port {port}");
     }
 
     private static void ThrowIfAnyFailed(MeshUpdate update)

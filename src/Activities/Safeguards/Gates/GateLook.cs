@@ -163,11 +163,14 @@ internal sealed class GateLook(ClusterScope scope, IReadOnlyList<string> nodes, 
                 return Progress.No(new(IMayFail.Port, causes));
 
             var findings = Expectation.Describe(problems, MostNamed, withAdvice: true);
-            return Progress.No(new(IMayFail.Port, $"{Subject} did not pass the gate. {findings}"));
+            var failure = $"{Subject} did not pass the gate. {findings}";
+            var loss = problems.Find(problem => problem.Loss is not null)?.Loss;
+            return Progress.No(new(IMayFail.Port, failure)) with { Cause = loss };
         }
 
         var pause = Math.Clamp(Since(state.WaitingSince).Ticks / 3, ShortestPause.Ticks, LongestPause.Ticks);
-        return Wait(state, $"{Subject} waits at the gate. {causes.TrimEnd('.')}", TimeSpan.FromTicks(pause));
+        var waiting = Wait(state, $"{Subject} waits at the gate. {causes.TrimEnd('.')}", TimeSpan.FromTicks(pause));
+        return waiting with { Cause = new Cause.GateFails() };
     }
 
     private TimeSpan Since(TimeSpan? moment) => DurableActivity.Spent(scope.Context) - moment ?? TimeSpan.Zero;

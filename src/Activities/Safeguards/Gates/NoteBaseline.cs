@@ -7,7 +7,7 @@ namespace Masterplan.Activities.Gates;
 
 [Activity("Masterplan", "Health",
     "Records the cluster's problems, so that the run's gates stop only at new ones. A run's first drain does this too.",
-    DisplayName = "Note baseline")]
+    DisplayName = "Record existing problems")]
 public sealed class NoteBaseline : ClusterActivity, IUnplanned, ISafeguard
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope) =>

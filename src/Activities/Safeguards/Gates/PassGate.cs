@@ -41,7 +41,7 @@ public sealed class PassGate : ClusterActivity, IUnplanned, ISafeguard
         if (!verdict.IsDone)
             return verdict;
         if (verdict.BadOutcome?.Reason is { } failure)
-            return await FailAsync(scope, nodes, failure);
+            return await FailAsync(scope, nodes, failure, verdict.Cause);
 
         if (Turn.NodeOf(scope.Context) is not null && nodes is [var passed])
             await UpdateTrial.JudgeAsync(scope, scope.Run, passed, failure: null);
@@ -72,7 +72,7 @@ public sealed class PassGate : ClusterActivity, IUnplanned, ISafeguard
             : named.Contains(row.Name);
     }
 
-    private async Task<Progress> FailAsync(ClusterScope scope, List<string> nodes, string failure)
+    private async Task<Progress> FailAsync(ClusterScope scope, List<string> nodes, string failure, Cause? cause)
     {
         // A suspended replacement of a master would keep other runs from fixing the problem.
         if (scope.Context.Get(MayFail) || (await scope.FootprintAsync()).RecoversMasters)
@@ -84,8 +84,11 @@ public sealed class PassGate : ClusterActivity, IUnplanned, ISafeguard
         if (nodes.Count > 0)
             await CutOffWorkers.CordonAsync(scope, GateState.Of(scope.Context).Problems);
 
-        throw new GateException(failure);
+        throw new GateException(failure) { Cause = cause };
     }
 }
 
-internal sealed class GateException(string message) : MasterplanException(message, isTransient: false, exitCode: 15);
+internal sealed class GateException(string message) : MasterplanException(message, isTransient: false, exitCode: 15)
+{
+    private protected override Cause UsualCause => new Cause.GateFails();
+}

@@ -81,7 +81,7 @@ internal static class Interlock
     }
 }
 
-internal abstract record Ruling
+internal closed record Ruling
 {
     public sealed record Proceed : Ruling;
 

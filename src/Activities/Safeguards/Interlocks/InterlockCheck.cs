@@ -36,10 +36,13 @@ internal sealed class InterlockCheck(Func<Stakes, Facts, LossConsent, Ruling> de
             stakes &= ~Stakes.ApiServer;
 
         var facts = await new FactReader(scope, node, LossConsent.All).ReadAsync(stakes);
-        if (decide(stakes, facts, LossConsent.All) is Ruling.Wait wait)
-            return ProgressOf(wait);
 
-        return Progress.Done;
+        // The change itself passes the interlock again, which then keeps the node or asks about its losses.
+        return decide(stakes, facts, LossConsent.All) switch
+        {
+            Ruling.Wait wait => ProgressOf(wait),
+            Ruling.Proceed or Ruling.Keep or Ruling.Ask => Progress.Done,
+        };
     }
 
     public async Task CheckSkewAsync(ClusterScope scope, string node, IEnumerable<string> programs, KubernetesVersion version)
@@ -53,7 +56,7 @@ internal sealed class InterlockCheck(Func<Stakes, Facts, LossConsent, Ruling> de
         foreach (var fault in faults)
         {
             if (fault.Other is null || await reader.RunsAsync(fault.Other) || await IsUnknownAsync())
-                throw new ConfigurationException($"Node '{node}' cannot get {version}", "", fault.Text);
+                throw new ConfigurationException($"Node '{node}' cannot get {version}", "", fault.Text) { Value = $"{version}" };
         }
 
         // Without an API server, nobody knows which parts are away. Only a rollback may be the way to bring one back.
@@ -90,15 +93,12 @@ internal sealed class InterlockCheck(Func<Stakes, Facts, LossConsent, Ruling> de
             (facts, ruling) = await RuleAsync(scope, node, stakes);
         }
 
-        ThrowIfWaiting(scope, ruling);
-        if (ruling is Ruling.Keep keep)
-            throw StrandedWorkloads.Stop(scope, node, keep.Workloads);
-
+        var losses = Follow(scope, node, ruling);
         AwaitedWorkloads.Note(scope, []);
         if (facts.AtStake(stakes).HasFlag(Stakes.Disk))
             await MachineLoss.ConfirmAsync(scope, node);
-        if (ruling is Ruling.Ask ask)
-            await DataLoss.OfVolumes(node, ask.Losses).ConfirmAsync(scope);
+        if (losses.Count > 0)
+            await DataLoss.OfVolumes(node, losses).ConfirmAsync(scope);
 
         // A warning about lost data must be stored before the data is gone.
         var hasWarned = DiskData.Announce(scope.Context, facts.Losses.Value ?? []);
@@ -124,7 +124,7 @@ internal sealed class InterlockCheck(Func<Stakes, Facts, LossConsent, Ruling> de
         scope.Context.SetProperty(IInterlock.IsNeededKey, false);
         var drain = await TurnDrain.Of(scope, node)!.RepeatAsync();
         if (!drain.IsDone)
-            throw NotYetException.Of(drain with { Cause = Causes.NotDrained });
+            throw NotYetException.Of(drain with { Cause = new Cause.NotDrained() });
     }
 
     /// <summary>A parallel step may have ordered a stop on another master while the facts were read.</summary>
@@ -136,20 +136,26 @@ internal sealed class InterlockCheck(Func<Stakes, Facts, LossConsent, Ruling> de
             return;
 
         var ruling = decide(stakes & Stakes.ControlPlane, facts with { StoppingMaster = otherMaster }, LossConsent.All);
-        ThrowIfWaiting(scope, ruling);
+        Follow(scope, facts.Node, ruling);
     }
 
-    private static void ThrowIfWaiting(ClusterScope scope, Ruling ruling)
+    /// <summary>Throws unless the change may be made. Returns the losses that somebody has to accept before it.</summary>
+    private static IReadOnlyList<Loss> Follow(ClusterScope scope, string node, Ruling ruling)
     {
         scope.Context.SetProperty(IInterlock.IsNeededKey, ruling is Ruling.Wait);
-        if (ruling is Ruling.Wait wait)
-            throw NotYetException.Of(ProgressOf(wait));
+        return ruling switch
+        {
+            Ruling.Proceed => [],
+            Ruling.Ask ask => ask.Losses,
+            Ruling.Wait wait => throw NotYetException.Of(ProgressOf(wait)),
+            Ruling.Keep keep => throw StrandedWorkloads.Stop(scope, node, keep.Workloads),
+        };
     }
 
     private static Progress ProgressOf(Ruling.Wait wait)
     {
-        var cause = wait.For == Stakes.Pods ? Causes.NotDrained : Causes.MasterAway;
-        return Progress.NotYet(wait.Reason) with { Cause = cause };
+        Cause cause = wait.For == Stakes.Pods ? new Cause.NotDrained() : new Cause.MasterAway();
+        return Progress.NotYet(cause, wait.Reason);
     }
 
     private static StopLock StopLockOf(ClusterScope scope, string node) =>

@@ -156,7 +156,7 @@ internal static class Provisions
             .Select(row => row.Name);
         var nodes = await (await scope.AnyApiServerAsync()).NodesAsync(scope.CancellationToken);
         if (nodes.Unready(newMasters.Prepend(worker)) is [var (name, why), ..])
-            return Progress.NotYet($"Node '{name}' is not Ready: {why}");
+            return Progress.NotReady(name, $"Node '{name}' is not Ready: {why}");
 
         return Progress.Done;
     }

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Steps;
+
 namespace Masterplan.Activities.Records;
 
 /// <summary>
@@ -85,4 +87,12 @@ public sealed class DisruptionLock(IDbContextFactory<ClusterDatabase> databases,
     }
 }
 
-public sealed record LockHolding(string Owner, string Purpose, long Fence, DateTimeOffset ExpiresAt);
+public sealed record LockHolding(string Owner, string Purpose, long Fence, DateTimeOffset ExpiresAt)
+{
+    /// <summary>The wait of a step that needs the lock.</summary>
+    internal Progress Wait()
+    {
+        var run = DisruptionLock.RunOf(Owner);
+        return Progress.NotYet(new Cause.LockHeld(run), $"Run '{run}' holds the disruption lock, for {Purpose}");
+    }
+}

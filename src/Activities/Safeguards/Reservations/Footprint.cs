@@ -114,7 +114,7 @@ internal enum Parts
     /// <summary>The run changes the members of etcd.</summary>
     MasterList = 8,
 
-    /// <summary>The run's cordons, extra replicas and spare workers, which its cancel undoes.</summary>
+    /// <summary>The run's cordons, surge pods and surge nodes, which its cancel undoes.</summary>
     Drains = 16,
 
     All = Turn | WorkerCount | WorkerList | MasterList,

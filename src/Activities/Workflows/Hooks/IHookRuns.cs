@@ -26,4 +26,7 @@ internal interface IHookRuns
 }
 
 internal sealed class HookException(string message)
-    : MasterplanException(message, isTransient: false, exitCode: 15);
+    : MasterplanException(message, isTransient: false, exitCode: 15)
+{
+    private protected override Cause UsualCause => new Cause.HookFails();
+}

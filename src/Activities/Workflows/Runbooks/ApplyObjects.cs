@@ -13,6 +13,7 @@ namespace Masterplan.Activities.Runbooks;
     "Creates or changes Kubernetes objects with server-side apply. Fields that the manifest omits stay.",
     DisplayName = "Apply objects")]
 [FlowNode(StepVerdict.Done, IMayFail.Port)]
+[GeneralStep]
 public sealed class ApplyObjects : ClusterActivity, IPreviewed, IOnlyChanges, IMayFail
 {
     internal const string Owner = "the workflow";

@@ -45,7 +45,7 @@ public sealed class DeleteObjects : ObjectSelection, IPreviewed
             refusal ??= refused;
         }
 
-        return Progress.NotYet(refusal ?? $"{remaining[0].Key} is being deleted");
+        return Progress.NotYet(new Cause.PodsNotReady(), refusal ?? $"{remaining[0].Key} is being deleted");
     }
 
     async Task IPreviewed.PreviewAsync(ClusterScope scope)

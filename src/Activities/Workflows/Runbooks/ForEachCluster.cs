@@ -8,6 +8,7 @@ namespace Masterplan.Activities.Runbooks;
     "Runs its body for one cluster after another. The steps in the body work on that cluster.",
     DisplayName = "For each cluster")]
 [FlowNode(StepVerdict.Done, IMayFail.Port)]
+[GeneralStep]
 public sealed class ForEachCluster : NameLoop, IComposite
 {
     [Input(DisplayName = "Names", Order = -9,

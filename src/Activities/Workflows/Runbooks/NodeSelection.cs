@@ -10,6 +10,7 @@ namespace Masterplan.Activities.Runbooks;
 
 /// <summary>A step that selects among the configured nodes. A node must match every filter.</summary>
 [FlowNode(StepVerdict.Done, IMayFail.Port)]
+[GeneralStep]
 public abstract class NodeSelection : ClusterActivity, IMayFail
 {
     /// <summary>A list arrives as its JSON.</summary>

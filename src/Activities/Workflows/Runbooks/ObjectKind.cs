@@ -34,7 +34,7 @@ internal sealed record ObjectKind(string ApiVersion, string Kind, string Plural,
         }
 
         var unknown = $"The cluster serves no kind '{text}'. `kubectl api-resources` lists them.";
-        throw (Exception?)silence ?? new StepInputException(unknown);
+        throw (Exception?)silence ?? new StepInputException(unknown) { Value = text };
     }
 
     /// <summary>An empty namespace means all.</summary>

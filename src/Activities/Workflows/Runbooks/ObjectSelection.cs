@@ -8,6 +8,7 @@ namespace Masterplan.Activities.Runbooks;
 
 /// <summary>A step that selects Kubernetes objects of one kind.</summary>
 [FlowNode(StepVerdict.Done, IMayFail.Port)]
+[GeneralStep]
 public abstract class ObjectSelection : ClusterActivity, IMayFail
 {
     private const int MostSelected = 500;
@@ -72,7 +73,7 @@ public abstract class ObjectSelection : ClusterActivity, IMayFail
         var name = values.GetName(ObjectName, "Object name");
         var fields = values.GetSelector(Field, "Field");
         if (name.Contains(','))
-            throw new StepInputException("'Object name' takes one name, without a comma.");
+            throw new StepInputException("'Object name' takes one name, without a comma.") { Input = "Object name" };
         if (name.Length > 0)
             fields = $"metadata.name={name},{fields}".TrimEnd(',');
 

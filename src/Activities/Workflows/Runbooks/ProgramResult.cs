@@ -30,7 +30,7 @@ internal sealed record ProgramResult(int ExitCode, string Output)
             throw new StepInputException($"The timeout {timeout} is not between one second and seven days.");
     }
 
-    /// <summary>A simulated interruption stays, so that a canned result hides no reboot or timeout.</summary>
+    /// <summary>A simulated interruption stays, so that a mock hides no reboot or timeout.</summary>
     public async Task<ProgramResult> OrCannedAsync(ClusterScope scope, string? node = null)
     {
         if (Interruption is not null || scope.FindService<ICannedPrograms>() is not { } canned)

@@ -13,6 +13,7 @@ namespace Masterplan.Activities.Runbooks;
     "Runs a bash command as root on a node. It runs once, even if the host crashes or the connection breaks.",
     DisplayName = "Run command")]
 [FlowNode(ProgramResult.Succeeded, ProgramResult.Failed, StepVerdict.Done)]
+[GeneralStep]
 public sealed class RunCommand : NodeActivity, IPreviewed, IGivesVerdict, IMayFail
 {
     internal const string MustBeWritten = "The command must be plain text, not an expression. "

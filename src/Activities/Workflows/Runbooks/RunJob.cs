@@ -13,6 +13,7 @@ namespace Masterplan.Activities.Runbooks;
 [Activity("Masterplan", "Actions", "Runs a container once as a Kubernetes Job, and waits for its end.",
     DisplayName = "Run Job")]
 [FlowNode(ProgramResult.Succeeded, ProgramResult.Failed, StepVerdict.Done)]
+[GeneralStep]
 public sealed class RunJob : ClusterActivity, IPreviewed, IGivesVerdict, IMayFail
 {
     private const string AnnouncedKey = "Announced";
@@ -133,7 +134,7 @@ public sealed class RunJob : ClusterActivity, IPreviewed, IGivesVerdict, IMayFai
             {
                 RenewDeadline(context);
                 await scope.KeepLockAsync();
-                return Progress.NotYet($"{subject} {state}");
+                return Progress.NotYet(new Cause.PodsNotReady(), $"{subject} {state}");
             }
 
             interruption = $"was deleted at its timeout of {context.Get(Timeout)}. {obstacle}".TrimEnd(' ', '.');

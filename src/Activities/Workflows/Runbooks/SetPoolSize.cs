@@ -11,6 +11,7 @@ namespace Masterplan.Activities.Runbooks;
     "Adds or removes workers until a pool has this many. It runs the operation worker-add or worker-remove, and waits for its end.",
     DisplayName = "Set pool size")]
 [FlowNode(StepVerdict.Done, IMayFail.Port)]
+[GeneralStep]
 public sealed class SetPoolSize : NamedClusterActivity, IPreviewed, IGivesVerdict, IMayFail, ISafeguard
 {
     // Nullable, because a missing total must not count as 0.
@@ -80,7 +81,7 @@ public sealed class SetPoolSize : NamedClusterActivity, IPreviewed, IGivesVerdic
     private (string Operation, JsonObject Inputs) Choose(ClusterScope scope)
     {
         if (scope.Context.Get(Workers) is not (>= 0 and var wanted))
-            throw new StepInputException("'Workers' needs the total number, 0 or more.");
+            throw new StepInputException("'Workers' needs the total number, 0 or more.") { Input = "Workers" };
 
         var pool = PoolOf(scope);
         var held = scope.Plan.WorkersOf(pool).Count;

@@ -69,13 +69,13 @@ internal sealed partial class StepValues(ActivityExecutionContext context, strin
         if (input.IsWritten() && text.Length == 0)
             return "";
         if (input.IsWritten() && NamesSecret(text))
-            throw new StepInputException($"'{title}' appears in journals, so it cannot take a secret.");
+            throw new StepInputException($"'{title}' appears in journals, so it cannot take a secret.") { Input = title };
 
         var name = input.IsWritten() ? Expand(text).Trim() : text;
         if (name is "." or "..")
-            throw new StepInputException($"The value of '{title}' has only dots, so it is no name.");
+            throw new StepInputException($"The value of '{title}' has only dots, so it is no name.") { Input = title };
 
-        return name.Length > 0 ? name : throw new StepInputException($"The value of '{title}' is empty.");
+        return name.Length > 0 ? name : throw new StepInputException($"The value of '{title}' is empty.") { Input = title };
     }
 
     /// <summary>A value inside a condition must not end that condition.</summary>
@@ -88,7 +88,7 @@ internal sealed partial class StepValues(ActivityExecutionContext context, strin
             var isInSet = before.LastIndexOf('(') > before.LastIndexOf(')');
             var isCompared = before.LastIndexOf('=') > before.LastIndexOf(',');
             if ((isInSet || isCompared) && TextOf(reference).Contains(isInSet ? ')' : ','))
-                throw new StepInputException($"The value of {reference} would add a condition to '{title}'.");
+                throw new StepInputException($"The value of {reference} would add a condition to '{title}'.") { Input = title };
         }
 
         return selector;

@@ -31,14 +31,14 @@ public sealed class WaitForCondition : ObjectSelection, IPreviewed, IGivesVerdic
         var found = await SelectAsync(scope, await scope.AnyApiServerAsync());
         await scope.KeepLockAsync();
         if (condition == "delete")
-            return found.Count == 0 ? Progress.Done : Progress.NotYet($"{found[0].Key} still exists");
+            return found.Count == 0 ? Progress.Done : Progress.NotYet(new Cause.PodsNotReady(), $"{found[0].Key} still exists");
         if (found.Count == 0)
-            return Progress.NotYet($"No object of the kind '{scope.Context.Get(Kind)}' matches");
+            return Progress.NotYet(new Cause.PodsNotReady(), $"No object of the kind '{scope.Context.Get(Kind)}' matches");
 
         foreach (var one in found)
         {
             if (ObstacleOf(one.Live!, condition) is { } obstacle)
-                return Progress.NotYet($"{one.Key} {obstacle}");
+                return Progress.NotYet(new Cause.PodsNotReady(), $"{one.Key} {obstacle}");
         }
 
         return Progress.Done;
@@ -62,7 +62,7 @@ public sealed class WaitForCondition : ObjectSelection, IPreviewed, IGivesVerdic
         {
             return await base.ExpireAsync(context, last, deadline, cause, cancellationToken);
         }
-        catch (NotInTimeException late) when (cause is null)
+        catch (NotInTimeException late) when (cause?.InnerException is null)
         {
             return Progress.No(new(NotMet, late.Message) { Fault = late, Warns = true });
         }

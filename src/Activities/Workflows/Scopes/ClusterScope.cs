@@ -136,7 +136,7 @@ public sealed class ClusterScope
             return node;
 
         var problem = $"It does not exist. `masterplan status {Cluster}` lists the nodes.";
-        throw new ConfigurationException($"Node '{name}'", "", problem);
+        throw new ConfigurationException($"Node '{name}'", "", problem) { Value = name };
     }
 
     /// <summary>The full name of the node that an optional input names. Empty if it names none.</summary>

@@ -49,4 +49,7 @@ internal interface IPrerequisites
 }
 
 /// <summary>An earlier step is missing, or the step does not fit its node. The step has changed nothing.</summary>
-internal sealed class MissingStepException(string message) : MasterplanException(message, isTransient: false, exitCode: 2);
+internal sealed class MissingStepException(string message) : MasterplanException(message, isTransient: false, exitCode: 2)
+{
+    private protected override Cause UsualCause => new Cause.MissingStep();
+}

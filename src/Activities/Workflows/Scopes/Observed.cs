@@ -7,6 +7,9 @@ namespace Masterplan.Activities.Scopes;
 /// <summary>A part of a snapshot: its value, or a sentence that says why it is unknown.</summary>
 internal readonly record struct Observed<T>(T? Value, string? Failure = null) where T : class
 {
+    /// <summary>The cluster has answered with an error, which is a fault of its own.</summary>
+    public bool IsError { get; init; }
+
     public string Reason => Failure ?? "It was not read.";
 }
 
@@ -33,7 +36,7 @@ internal static class Observed
             var reason = late.IsCancellationRequested
                 ? $"no answer in {patience.TotalSeconds:0} s"
                 : exception.Message.TrimEnd('.');
-            return new(null, $"{subject} could not be read: {reason}.");
+            return new(null, $"{subject} could not be read: {reason}.") { IsError = exception is MasterplanException { IsAnswer: true } };
         }
     }
 }

@@ -30,7 +30,7 @@ internal sealed class Preview(IServiceProvider services, ClusterPlan plan, Clust
     /// <summary>The cluster as the run would have stored it by now.</summary>
     public ClusterPlan Plan => _plans[^1];
 
-    /// <summary>With the nodes that the run removes, and its spare workers.</summary>
+    /// <summary>With the nodes that the run removes, and its surge nodes.</summary>
     public IEnumerable<string> AllNodes => _plans
         .SelectMany(one => one.AllNodes)
         .Select(node => node.Name)

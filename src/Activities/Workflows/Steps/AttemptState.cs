@@ -14,6 +14,9 @@ internal sealed record AttemptState(TimeSpan Spent, int Failures, int Waits, str
     /// <summary>The number of the current attempt. Only a failure ends an attempt; a wait is part of it.</summary>
     public int Attempt { get; init; } = 1;
 
+    /// <summary>The machines that the step needs, and that are stopped, deleted or silent.</summary>
+    public string LostMachines { get; init; } = "";
+
     public string Diagnosis { get; init; } = "";
 
     public string BusyPorts { get; init; } = "";
@@ -34,7 +37,7 @@ internal sealed record AttemptState(TimeSpan Spent, int Failures, int Waits, str
     {
         get
         {
-            var causes = $"{BusyPorts} {Diagnosis}".Trim();
+            var causes = string.Join(' ', new[] { LostMachines, BusyPorts, Diagnosis }.Where(cause => cause.Length > 0));
             if (causes.Length == 0)
                 return Last;
 
@@ -86,8 +89,7 @@ internal sealed record AttemptResult(Progress Progress, Exception? Fault = null)
 
     public bool HasFailed => Fault is not null;
 
-    /// <summary>For the incident at the deadline. Null for a wait without a known cause.</summary>
-    public Exception? Cause => Progress.Cause is null ? Fault : NotYetException.Of(Progress);
+    public Cause Cause => Causes.Of(Fault ?? NotYetException.Of(Progress));
 
     public static AttemptResult Failed(Exception fault) => new(Progress.NotYet(fault.Message), fault);
 }

@@ -1,69 +1,51 @@
-using System.ComponentModel;
 using Masterplan.Exoscale;
 
 namespace Masterplan.Activities.Steps;
 
-/// <summary>Why a step has failed. Incidents store these values, so none may change.</summary>
+/// <summary>Finds the cause of a fault, and converts a cause to and from the two columns of an incident.</summary>
 internal static class Causes
 {
-    [Description("Exoscale refuses the API key")]
-    public const string CloudCredentials = "cloud-credentials";
-
-    [Description("Exoscale fails or does not answer")]
-    public const string CloudUnavailable = "cloud-unavailable";
-
-    [Description("etcd is full, and refuses changes")]
-    public const string EtcdFull = "etcd-full";
-
-    [Description("another process holds a port of etcd")]
-    public const string EtcdPortBusy = "etcd-port-busy";
-
-    [Description("a rotation keeps the old keys, because the bucket does not take the new ones")]
-    public const string KeysNotCopied = "keys-not-copied";
-
-    [Description("the step may not stop a master while another master, etcd member or API server is down")]
-    public const string MasterAway = "master-away";
-
-    [Description("a node lacks the files of a rotation's current stage")]
-    public const string MissedStage = "missed-stage";
-
-    [Description("the node still has pods that must be evicted first")]
-    public const string NotDrained = "not-drained";
-
-    [Description("a node has no instance")]
-    public const string NotLaunched = "not-launched";
-
-    [Description("a node is not registered with Kubernetes")]
-    public const string NotRegistered = "not-registered";
-
-    [Description("a node lacks a program that the step needs, or the program does not work")]
-    public const string ProgramMissing = "program-missing";
-
-    [Description("only the message has the cause; `retry-alike` compares messages without their names and numbers")]
-    public const string Other = "other";
-
-    /// <summary>
-    /// etcd's own words: its error, and its alarm. API servers, Helm and etcdctl pass them on.
-    /// </summary>
+    /// <summary>etcd's own words: its error, and its alarm. API servers, Helm and etcdctl pass them on.</summary>
     private static readonly string[] OfFullEtcd = ["database space exceeded", "NOSPACE"];
 
-    public static string Of(Exception fault) => fault switch
+    /// <summary>One cause of each type, with an empty subject.</summary>
+    public static IReadOnlyList<Cause> All => field ??=
+        [.. typeof(Cause).GetNestedTypes().Where(type => type.IsSealed).Select(type => Create(type, ""))];
+
+    public static Cause Of(Exception fault) => fault switch
     {
+        MasterplanException { Cause: Cause.OfNode known and not Cause.NodeNotReady } => known,
+        _ when QuotesFullEtcd(fault.Message) => new Cause.EtcdFull(),
         MasterplanException { Cause: { } known } => known,
-        ExoscaleException { Kind: ExoscaleErrorKind.Credentials } => CloudCredentials,
-        ExoscaleException { Kind: ExoscaleErrorKind.Server or ExoscaleErrorKind.Unreachable } =>
-            CloudUnavailable,
-        _ when QuotesFullEtcd(fault.Message) => EtcdFull,
+        ExoscaleException { Kind: ExoscaleErrorKind.Credentials } => new Cause.CloudCredentials(),
+        ExoscaleException { Kind: ExoscaleErrorKind.Server or ExoscaleErrorKind.Unreachable } => new Cause.CloudUnavailable(),
+        ExoscaleException => new Cause.CloudRefuses(),
         { InnerException: { } inner } => Of(inner),
-        _ => Other,
+        _ => new Cause.Other(),
     };
 
     public static bool QuotesFullEtcd(string text) => OfFullEtcd.Any(text.Contains);
 
-    /// <summary>The runtime copies these keys into the incident.</summary>
+    /// <summary>The runtime copies these keys into the incident. The subject is the step's, unless the cause has its own.</summary>
     public static void Attach(Exception fault, string? subject)
     {
-        fault.Data["Cause"] = Of(fault);
-        fault.Data["Subject"] = subject;
+        var cause = Of(fault);
+        fault.Data["Cause"] = Write(cause);
+        fault.Data["Subject"] = cause is Cause.OfNode own ? own.Node : subject;
+    }
+
+    public static string Write(Cause cause) => cause.Detail is null ? cause.Code : $"{cause.Code}:{cause.Detail}";
+
+    public static Cause Read(string stored, string? subject)
+    {
+        var parts = stored.Split(':', 2);
+        var kind = All.FirstOrDefault(cause => cause.Code == parts[0]) ?? new Cause.Other();
+        return Create(kind.GetType(), parts.ElementAtOrDefault(1) ?? subject ?? "");
+    }
+
+    private static Cause Create(Type type, string subject)
+    {
+        var constructor = type.GetConstructors().Single();
+        return (Cause)constructor.Invoke([.. constructor.GetParameters().Select(_ => subject)]);
     }
 }

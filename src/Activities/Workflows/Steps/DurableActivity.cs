@@ -48,13 +48,13 @@ public abstract partial class DurableActivity : Activity
     /// <summary>Must be safe to repeat after any interruption.</summary>
     protected abstract Task<Progress> AttemptAsync(ActivityExecutionContext context, CancellationToken cancellationToken);
 
-    /// <summary>Follows the deadline. It throws, unless the step may fail.</summary>
+    /// <summary>Follows the deadline, or the loss of a machine that the step needs. It throws, unless the step may fail.</summary>
     protected virtual Task<Progress> ExpireAsync(ActivityExecutionContext context, string last, TimeSpan deadline, Exception? cause,
         CancellationToken cancellationToken)
     {
         var why = $"Not done after {Tempo.Of(context).Limit(deadline)}: {last}";
         if (!context.Get(MayFail))
-            throw new NotInTimeException(why, cause);
+            throw new NotInTimeException(why, cause) { Cause = cause is null ? null : Causes.Of(cause) };
 
         context.AddExecutionLogEntry("Warning", why);
         if (this is IGivesVerdict step)
@@ -143,7 +143,7 @@ public abstract partial class DurableActivity : Activity
     {
         var fault = EmptyInputs.FaultOf(context);
         if (fault is not null)
-            throw new ConfigurationException("The step", "", fault);
+            throw fault;
     }
 
     /// <summary>Turns a transient fault, such as a busy port of etcd, into a failed attempt. Throws any other fault.</summary>
@@ -200,15 +200,16 @@ public abstract partial class DurableActivity : Activity
         var delay = attempt.Progress.Delay ?? BackoffOf(context, state);
         var deadline = ReadingTurn.DeadlineOf(context, context.Get(Deadline), state.Failures);
         var isExpired = HasDeadline && !attempt.Progress.IsUnlimited && state.SpentOnItem + delay > deadline;
-        state = await WaitDiagnoses.AddAsync(context, state, isExpired);
-        if (!isExpired)
+        var wait = await WaitDiagnoses.AddAsync(context, state, attempt.Cause, isExpired);
+        if (!isExpired && !wait.IsFinal)
         {
-            ScheduleNextAttempt(context, state, attempt, delay);
+            ScheduleNextAttempt(context, wait.State, attempt, delay);
             return;
         }
 
-        var cause = await WaitDiagnoses.CauseAsync(context, attempt);
-        var result = await ExpireAsync(context, state.Shown, deadline, cause, context.CancellationToken);
+        var waited = isExpired ? deadline : state.SpentOnItem;
+        var fault = new NotInTimeException(wait.State.Shown, attempt.Fault) { Cause = wait.Cause };
+        var result = await ExpireAsync(context, wait.State.Shown, waited, fault, context.CancellationToken);
         if (result.IsDone)
             await FinishAsync(context, result);
     }

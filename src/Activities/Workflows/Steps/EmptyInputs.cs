@@ -9,7 +9,7 @@ internal static class EmptyInputs
     private static readonly ConcurrentDictionary<Type, PropertyInfo[]> RequiredTexts = new();
 
     /// <summary>Null if every required text of the step has a value. Publishing a workflow checks only its literals.</summary>
-    public static string? FaultOf(ActivityExecutionContext context)
+    public static ConfigurationException? FaultOf(ActivityExecutionContext context)
     {
         foreach (var property in RequiredTexts.GetOrAdd(context.Activity.GetType(), FindRequiredTexts))
         {
@@ -20,7 +20,8 @@ internal static class EmptyInputs
                 continue;
 
             var name = property.GetCustomAttribute<InputAttribute>()?.DisplayName ?? property.Name;
-            return $"The required input '{name}' is empty. Check its expression and the inputs of the run.";
+            var problem = $"The required input '{name}' is empty. Check its expression and the inputs of the run.";
+            return new("The step", "", problem) { Input = name };
         }
 
         return null;

@@ -21,8 +21,8 @@ public sealed record Progress(bool IsDone, string Waiting = "", TimeSpan? Delay 
     /// <summary>The step's deadline does not end this wait.</summary>
     internal bool IsUnlimited { get; init; }
 
-    /// <summary>One of <see cref="Causes"/>, for the incident at the deadline.</summary>
-    internal string? Cause { get; init; }
+    /// <summary>Why the step waits. It chooses the nodes that a long wait looks at, and the remedy at the deadline.</summary>
+    internal Cause? Cause { get; init; }
 
     /// <summary>Done, with a bad verdict.</summary>
     internal static Progress No(BadOutcome outcome) => Done with { BadOutcome = outcome };
@@ -31,14 +31,24 @@ public sealed record Progress(bool IsDone, string Waiting = "", TimeSpan? Delay 
         NotYet(waiting, delay) with { NeedsCommand = true };
 
     public static Progress NotYet(string waiting, TimeSpan? delay = null) => new(IsDone: false, waiting, delay);
+
+    internal static Progress NotYet(Cause cause, string waiting, TimeSpan? delay = null) => NotYet(waiting, delay) with { Cause = cause };
+
+    /// <summary>The node's kubelet, or one of its units or static pods, does not run yet.</summary>
+    internal static Progress NotReady(string node, string waiting, TimeSpan? delay = null) =>
+        NotYet(new Cause.NodeNotReady(node), waiting, delay);
 }
 
 /// <summary>Makes the step wait, from code that cannot return <see cref="Progress"/>.</summary>
 internal sealed class NotYetException(string waiting) : MasterplanException(waiting, isTransient: true)
 {
-    public Progress Progress { get; init; } = Progress.NotYet(waiting);
+    public NotYetException(Cause cause, string waiting) : this(waiting) => Progress = Progress.NotYet(cause, waiting);
 
-    public static NotYetException Of(Progress progress) => new(progress.Waiting) { Progress = progress, Cause = progress.Cause };
+    public Progress Progress { get; private init; } = Progress.NotYet(waiting);
+
+    private protected override Cause? UsualCause => Progress.Cause;
+
+    public static NotYetException Of(Progress progress) => new(progress.Waiting) { Progress = progress };
 }
 
 public sealed class NotInTimeException(string message, Exception? inner = null)

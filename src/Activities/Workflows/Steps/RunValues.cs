@@ -45,7 +45,7 @@ internal static class RunValues
             context.TryGetWorkflowInput(reference.Name, out value);
 
         return JsonSerializer.SerializeToNode(value)
-            ?? throw new StepInputException($"The {reference.Source} '{reference.Name}' has no value in this run.");
+            ?? throw new StepInputException($"The {reference.Source} '{reference.Name}' has no value in this run.") { Value = "" };
     }
 
     private static JsonNode OutputOf(ActivityExecutionContext context, ValueReference reference)

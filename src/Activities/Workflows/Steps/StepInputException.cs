@@ -4,6 +4,8 @@ namespace Masterplan.Activities.Steps;
 internal sealed class StepInputException(string message)
     : MasterplanException(message, isTransient: false, exitCode: 2)
 {
+    private protected override Cause UsualCause => new Cause.WrongValue();
+
     public static void ThrowIfAny(IReadOnlyCollection<string> faults)
     {
         if (faults.Count > 0)

@@ -45,8 +45,19 @@ public abstract class MasterplanException(string message, bool isTransient, Exce
 
     public virtual int ExitCode => exitCode;
 
-    /// <summary>One of <see cref="Causes"/>, if the thrower knows it.</summary>
-    internal string? Cause { get; init; }
+    /// <summary>Null if only the inner exception or the message has the cause.</summary>
+    internal Cause? Cause { get => field ?? UsualCause; init; }
+
+    /// <summary>The cluster has answered with this error. Otherwise, it may only be out of reach.</summary>
+    internal virtual bool IsAnswer => false;
+
+    /// <summary>The value that a step has refused. It shows which of the step's inputs is wrong.</summary>
+    internal string? Value { get; init; }
+
+    /// <summary>The title of the input that a step has refused, if its value does not show that.</summary>
+    internal string? Input { get; init; }
+
+    private protected virtual Cause? UsualCause => null;
 }
 
 /// <summary>Lists every fault at once. Nothing has been changed.</summary>
@@ -63,6 +74,8 @@ public sealed class ConfigurationException : MasterplanException
         : base(message, isTransient: false, exitCode: 2) => Faults = faults;
 
     public IReadOnlyList<ConfigurationFault> Faults { get; }
+
+    private protected override Cause UsualCause => new Cause.WrongConfiguration();
 
     private static string Describe(string subject, IReadOnlyList<ConfigurationFault> faults) =>
         faults.Count == 1

@@ -105,7 +105,7 @@ internal sealed class ApplyCourse(
         var work = await active.ReadAsync(input.Cluster, token);
         var nodes = await operation.NodesAsync(new(services, input, token));
         if (work.Without([run]).Ask(operation.Id, nodes).Refusal is { } refusal)
-            throw new NotYetException(refusal);
+            throw new NotYetException(new Cause.RunInTheWay(), refusal);
     }
 
     /// <summary>People continue to use the cluster while the earlier parts run.</summary>
@@ -122,7 +122,7 @@ internal sealed class ApplyCourse(
         if (admission.Unaccepted(rest) is not [_, ..] faults)
             return;
         if (rest.Plan.Unreached is [var silent, ..])
-            throw new NotYetException($"The losses cannot be checked. {silent}");
+            throw new NotYetException(new Cause.ClusterUnhealthy(), $"The losses cannot be checked. {silent}");
 
         throw new ConfigurationException("The rest of the apply", faults);
     }

@@ -87,7 +87,7 @@ internal sealed class ApplyOperation : Operation, IOwnPreview
             return null;
 
         return "The spec is not fully applied. "
-            + $"See what is left with: ./masterplan status {summary.Cluster}{summary.There}";
+            + $"See what is left with: {summary.Line("status", summary.Cluster)}";
     }
 
     public override async Task<IReadOnlyList<FormField>> FieldsAsync(OperationScope scope)

@@ -73,7 +73,7 @@ internal static class ApplySteps
         new ClusterPlan(spec).Workers.Count(node => node.Pool.Taints.Count == 0);
 
     private static ApplyStep Bootstrap(string title, ClusterSpec spec) =>
-        Step<BootstrapOperation>(BootstrapOperation.Spec, SpecWriter.Write(spec), title, spec);
+        Step<BootstrapOperation>(BootstrapOperation.Spec, SpecWriter.Generated + SpecWriter.Write(spec), title, spec);
 
     private static ApplyStep Removal(List<string> nodes, ClusterSpec after) =>
         Step<WorkerRemoveOperation>(WorkerRemoveOperation.Nodes, string.Join(',', nodes), "Remove " + string.Join(", ", nodes), after);

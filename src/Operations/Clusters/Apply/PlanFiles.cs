@@ -24,7 +24,7 @@ internal sealed class PlanFiles(IDataProtector protector)
     public static ConfigurationException Refusal(string problem, string details = "")
     {
         var message = $"{problem} Make a new one with `apply --dry-run --out FILE`.{details}";
-        return new("The apply", ApplyOperation.Plan.Path, message);
+        return new([new(ApplyOperation.Plan.Path, message)], $"The saved plan cannot be applied. {message}");
     }
 
     public string Write(ReviewedPlan plan, IEnumerable<string> lines)

@@ -39,7 +39,8 @@ internal sealed record ReviewedPlan(
 
         var named = beyond.Take(MostNamed).Select(one => $"\n- {Printable.Line(one)}");
         var more = beyond.Count > MostNamed ? $"\n- and {beyond.Count - MostNamed} more" : "";
-        throw PlanFiles.Refusal("It is outdated.", $" It lacks:{string.Concat(named)}{more}");
+        var details = $" It does not list these changes:{string.Concat(named)}{more}";
+        throw PlanFiles.Refusal("It is outdated, because the cluster has changed since.", details);
     }
 
     private static List<string> WorkOf(ApplyPlan plan) => [.. PlanWork.Of(plan.Plan), .. plan.Plan.NotPreviewed, .. plan.Plan.Unreached];

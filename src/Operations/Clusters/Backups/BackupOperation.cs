@@ -40,8 +40,8 @@ internal sealed class BackupOperation : Operation
         if (!summary.IsSuccess)
             return null;
 
-        var list = $"./masterplan backup {summary.Cluster} --list{summary.There}";
-        var restore = $"./masterplan restore {summary.Cluster}{summary.There}";
+        var list = summary.Line("backup", summary.Cluster, "--list");
+        var restore = summary.Line("restore", summary.Cluster);
         return $"The backup is taken; `{list}` lists all, `{restore}` puts one back.";
     }
 

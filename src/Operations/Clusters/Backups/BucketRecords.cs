@@ -26,7 +26,7 @@ internal sealed class BucketRecords(IServiceProvider services, ClusterRegistry r
             services.GetRequiredService<LostRuns>().Forget(cluster);
 
         if (await UpdateAsync(instance, cancellationToken) is { } failure)
-            warn($"The bucket lacks the cluster's newest records until the next backup. {failure}");
+            warn($"The bucket lacks the cluster's newest state until the next backup. {failure}");
         return null;
     }
 

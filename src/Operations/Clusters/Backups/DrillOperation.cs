@@ -57,12 +57,12 @@ internal sealed class DrillOperation : ReportingOperation
         if (report.Bucket is not null)
             backup += $" from bucket '{report.Bucket}'";
         if (!report.HasPassed)
-            return $"{backup} failed its drill:";
+            return $"{backup} failed its restore test:";
 
         var objects = Plural.Of(report.Objects, "object");
         var keys = Plural.Of(report.Keys, "key");
         return $"{backup} is proven: the API server {report.Versions[0]} read {objects} of {keys} in etcd. "
-            + $"The drill took {report.Seconds:0.0} s.";
+            + $"The restore test took {report.Seconds:0.0} s.";
     }
 }
 

@@ -18,7 +18,7 @@ internal sealed record DrillView(DrillReport? Proven, DrillReport? Failed)
     public string DescribeProof(string cluster)
     {
         if (Proven is not { } proof)
-            return $"Last proven backup: none yet. Prove one with: ./masterplan backup {cluster} --verify";
+            return $"Last proven backup: none yet. Prove one with: {Hints.Line("backup", cluster, "--verify")}";
 
         var time = $"{proof.At.UtcDateTime:yyyy-MM-dd HH:mm} UTC";
         var objects = Plural.Of(proof.Objects, "object");
@@ -31,6 +31,6 @@ internal sealed record DrillView(DrillReport? Proven, DrillReport? Failed)
             return null;
 
         var problem = Printable.Line(drill.Problems()[0]);
-        return $"The drill of {drill.At.UtcDateTime:yyyy-MM-dd HH:mm} UTC failed: {problem}";
+        return $"The restore test of {drill.At.UtcDateTime:yyyy-MM-dd HH:mm} UTC failed: {problem}";
     }
 }

@@ -12,7 +12,7 @@ internal sealed class LostRuns(ReservationBook reservations, IWorkflowInstances 
 {
     public const string Key = "lost-run";
 
-    public const string Cause = "A run on another copy of the records may have stopped halfway.";
+    public const string Cause = "A run on another copy of the state may have stopped halfway.";
 
     public void Note(string cluster) => reservations.Save(KeyOf(cluster), Cause);
 

@@ -7,6 +7,7 @@ using Masterplan.Activities.Specs;
 using Masterplan.Activities.Steps;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Runs;
+using Masterplan.Operations.Runs.Incidents;
 using Masterplan.Operations.Runs.Reservations;
 using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Authoring;
@@ -21,7 +22,7 @@ internal sealed record FetchedBackup(string Backup, bool IsNew)
     /// <summary>The host had older records of the cluster.</summary>
     public bool IsUpdated { get; init; }
 
-    /// <summary>The runs that began with the older records.</summary>
+    /// <summary>The runs that began with the older state.</summary>
     public IReadOnlyList<string> Cancelled { get; init; } = [];
 
     /// <summary>Workflows, channels, secrets and pauses, such as "channel 'ops'".</summary>
@@ -112,7 +113,7 @@ internal sealed class RecordsFetch(OperationScope scope)
                 throw;
             if (isNew)
                 await StoreAsync(records);
-            _notes.Add($"Bucket '{bucket}' has the cluster's records, but no usable backup.");
+            _notes.Add($"Bucket '{bucket}' has the cluster's state, but no usable backup.");
         }
 
         // Equal generations prove no equal records: a key may have been revoked while the cloud was away.
@@ -229,14 +230,14 @@ internal sealed class RecordsFetch(OperationScope scope)
         foreach (var run in await OwedHooksAsync())
         {
             if (await IsOvertakenAsync(run))
-                await scope.Get<IRunRetries>().RetryByItselfAsync(run, "The cluster's records were fetched.");
+                await scope.Get<IRunRetries>().RetryByItselfAsync(run, "The cluster's state was fetched.");
         }
     }
 
     private async Task<bool> IsOvertakenAsync(string run)
     {
         var incidents = await scope.Get<IWorkflowInstances>().IncidentsAsync(run, cancellationToken: _token);
-        return incidents.Any(incident => incident.ExceptionType == typeof(OldRecordsException).FullName);
+        return incidents.Any(incident => incident.IsOf<OldRecordsException>());
     }
 
     /// <summary>The runs that start the hooks after a turn. A cancel would give these hooks up, which only a person may do.</summary>
@@ -276,6 +277,6 @@ internal sealed class RecordsFetch(OperationScope scope)
             await runtime.WaitAsync(run, _token);
 
         _cancelled.Add(run);
-        _notes.Add($"Run {run} began with the older records, and is cancelled.");
+        _notes.Add($"Run {run} began with the older state, and is cancelled.");
     }
 }

@@ -95,7 +95,7 @@ internal sealed class RestoreOperation : Operation
             return null;
 
         return "The restore was cancelled, and its locks were released. "
-            + $"Bring the cluster to its spec with: ./masterplan bootstrap {summary.Cluster}{summary.There}";
+            + $"Bring the cluster to its spec with: {summary.Line("bootstrap", summary.Cluster)}";
     }
 
     /// <summary>Preselects the default of the command, which is never the safety copy of a restore.</summary>

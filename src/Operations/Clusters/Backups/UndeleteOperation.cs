@@ -42,11 +42,11 @@ internal sealed class UndeleteOperation : Operation
     public static OperationInput RevertClaims { get; } = new(
         "RevertClaims",
         InputKind.Names,
-        "Take this claim back to the backup's data. Its pods restart, and its newer volume is kept. May be repeated.")
+        "Take this PVC back to the backup's data. Its pods restart, and its newer volume is kept. May be repeated.")
     {
         Option = "--revert-claim",
         ValueName = "NAME",
-        Label = "Claims that go back to the backup's data, with commas between them",
+        Label = "PVCs that go back to the backup's data, with commas between them",
         IsLater = true,
     };
 
@@ -123,8 +123,8 @@ internal sealed class UndeleteOperation : Operation
         { IsSuccess: false } => null,
         { Warnings.Count: > 0 } => "Not everything is as in the backup; see the warnings.",
         { Changes: 0 } => "No object of that backup is missing. To search older backups, name the object with --object. "
-            + "To get a claim's earlier data, add --revert-claim.",
-        _ => $"The objects are back. List them with: ./masterplan runs show {summary.Run}{summary.There}",
+            + "To get a PVC's earlier data, add --revert-claim.",
+        _ => $"The objects are back. List them with: {summary.Line("runs", "show", summary.Run)}",
     };
 
     public override async Task<IReadOnlyList<FormField>> FieldsAsync(OperationScope scope) =>

@@ -90,7 +90,7 @@ internal sealed class RotationOperation : Operation
 
     public override string? ClosingText(RunSummary summary) => summary.IsSuccess
         ? "Hand out new kubeconfigs, and restart older pods that call the API. "
-            + $"Next: ./masterplan status {summary.Cluster}{summary.There}"
+            + $"Next: {summary.Line("status", summary.Cluster)}"
         : null;
 
     private static bool DropsOldKeys(OperationScope scope) => scope.Input.Flag(Complete) || scope.Input.Text(Leak).Length > 0;

@@ -3,6 +3,7 @@ using Masterplan.Activities.Reservations;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Health;
 using Masterplan.Operations.Runs;
+using Masterplan.Operations.Setup;
 
 [assembly: Operation(typeof(HealthOperation))]
 
@@ -40,7 +41,7 @@ internal sealed class HealthOperation : Operation
         { Missed: not null } =>
             $"Cluster '{summary.Cluster}' is not healthy. The warning names its problems.",
         { IsSuccess: true } => $"Cluster '{summary.Cluster}' is healthy, and all of its checks pass. "
-            + $"`masterplan status {summary.Cluster}` names any path that could not be tested.",
+            + $"{Hints.Code("status", summary.Cluster)} names any path that could not be tested.",
         _ => null,
     };
 }

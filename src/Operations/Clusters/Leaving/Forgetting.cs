@@ -78,7 +78,7 @@ internal sealed class Forgetting(OperationScope scope)
         yield return expiry is null
             ? "Renewals of certificates."
             : $"Renewals of certificates. The first expires on {expiry:yyyy-MM-dd}.";
-        yield return "Backups of etcd and of volumes, and their drills.";
+        yield return "Backups of etcd and of volumes, and their restore tests.";
         yield return "Reboots for updates of Flatcar, and patches of Kubernetes.";
         yield return "Repairs of nodes, and autoscaling.";
         yield return "Addresses and firewall rules for new load balancers.";
@@ -93,7 +93,7 @@ internal sealed class Forgetting(OperationScope scope)
         var backups = await scope.Get<EtcdBackups>().ListAsync(Cluster, Token);
         List<string> notes =
         [
-            $"Masterplan deletes its records, keys, stored secrets and backups ({backups.Count}) of the cluster.",
+            $"Masterplan deletes its state, keys, stored secrets and backups ({backups.Count}) of the cluster.",
             $"Keep the file that was written at {written.At:yyyy-MM-dd HH:mm} UTC. It has the keys, and backup {written.Backup}.",
             "The machines keep running, and cost money.",
         ];

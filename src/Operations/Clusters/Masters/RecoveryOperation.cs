@@ -92,7 +92,7 @@ internal sealed class RecoveryOperation : Operation
         Of<RestoreOperation>().GoalsOf(scope);
 
     public override string? ClosingText(RunSummary summary) => summary is { IsSuccess: true, Changes: 0 }
-        ? $"No master is lost, so there was nothing to recover. Next: ./masterplan status {summary.Cluster}{summary.There}"
+        ? $"No master is lost, so there was nothing to recover. Next: {summary.Line("status", summary.Cluster)}"
         : null;
 
     private static string Describe(string master, MasterState state)

@@ -78,7 +78,7 @@ internal sealed class MaintenanceOperation : Operation
         if (summary is not { IsSuccess: true, Changes: 0 })
             return null;
 
-        var show = $"./masterplan runs show {summary.Run}{summary.There}";
+        var show = summary.Line("runs", "show", summary.Run);
         return $"No node was rebooted. A node reboots after an update of its system, in its window or with --now. Details: {show}";
     }
 

@@ -8,7 +8,7 @@ using Masterplan.Runtime.Store;
 
 namespace Masterplan.Operations.Clusters.Runbooks;
 
-/// <summary>Gives steps the canned results of their run, or else those of their workflow. Only a rehearsal gets any.</summary>
+/// <summary>Gives steps the mocks of their run, or else those of their workflow. Only a rehearsal gets any.</summary>
 internal sealed class CannedResults(ISharedStore store, HostSetup host) : ICannedPrograms, ICannedResponses, ICannedObjects
 {
     /// <summary>The input of a run that has results of its own, as JSON.</summary>
@@ -81,14 +81,14 @@ internal sealed class CannedResults(ISharedStore store, HostSetup host) : ICanne
         var run = context.WorkflowExecutionContext;
         foreach (var (index, result) in (await ReadAsync(context)).Index())
         {
-            var key = $"Canned result {index} of {result.Step} for {node ?? cluster}";
+            var key = $"Mock {index} of {result.Step} for {node ?? cluster}";
             var uses = run.GetProperty<int>(key);
             if (result.Step != context.Activity.Id || !result.IsFor(cluster, node) || uses >= result.Times)
                 continue;
 
             if (result.Times is not null)
                 run.SetProperty(key, uses + 1);
-            context.AddExecutionLogEntry("Warning", "This rehearsal has used canned results.");
+            context.AddExecutionLogEntry("Warning", "This rehearsal has used mocks.");
             return result;
         }
 

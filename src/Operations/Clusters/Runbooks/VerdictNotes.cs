@@ -5,9 +5,10 @@ namespace Masterplan.Operations.Clusters.Runbooks;
 /// <summary>Sentences about what a workflow does after a no.</summary>
 internal static class VerdictNotes
 {
+    /// <summary>Everybody expects a failed request or command to stop its run, so only other stops are named.</summary>
     public static IEnumerable<string> Stops(IEnumerable<VerdictHandling> steps) =>
         from step in steps
-        where step.Stopping.Count > 0
+        where step.Stopping.Except([IMayFail.Port, .. step.Verdict.WithDone, .. step.Verdict.WithoutDone]).Any()
         select $"The run stops if the step '{step.Step}' ends with {Either(step.Stopping)}.";
 
     public static IEnumerable<string> Untested(IEnumerable<VerdictHandling> steps) => steps.Select(WarningOf).OfType<string>();
@@ -31,10 +32,10 @@ internal static class VerdictNotes
     private static string? DoubtAbout(VerdictHandling step) => step switch
     {
         { IsTested: false, StoredIn: { } variable } =>
-            $"The step '{step.Step}' stores its verdict in '{variable}', which no decision tests.",
-        { IsTested: false, IsRead: true } => $"A later step reads the verdict of '{step.Step}', but no decision tests it.",
+            $"The step '{step.Step}' stores its outcome in '{variable}', which no decision tests.",
+        { IsTested: false, IsRead: true } => $"A later step reads the outcome of '{step.Step}', but no decision tests it.",
         { StepBeforeTest: { } early, Stopping.Count: 0 } =>
-            $"The step '{early}' runs before a decision tests the verdict of '{step.Step}'.",
+            $"The step '{early}' runs before a decision tests the outcome of '{step.Step}'.",
         _ => null,
     };
 

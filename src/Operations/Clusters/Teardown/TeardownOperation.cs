@@ -96,7 +96,7 @@ internal sealed class TeardownOperation : Operation
     {
         { IsSuccess: false } => null,
         { Warnings.Count: > 0 } => $"Cluster '{summary.Cluster}' is gone, but for what the warnings name.",
-        _ => $"Cluster '{summary.Cluster}' is gone; neither the ledger nor the cloud lists anything of it.",
+        _ => $"Cluster '{summary.Cluster}' is gone; neither Masterplan's state nor the cloud lists anything of it.",
     };
 
     public override Task<double> WaitChainAsync(OperationScope scope, IReadOnlyList<LatencyLog.Entry> waits)

@@ -99,7 +99,7 @@ internal sealed class PatchOperation : Operation
 
     public override string? ClosingText(RunSummary summary)
     {
-        var status = $"./masterplan status {summary.Cluster}{summary.There}";
+        var status = summary.Line("status", summary.Cluster);
         return summary switch
         {
             { Missed: not null, Warnings.Count: > 0 } => $"The cluster is not patched. The warnings say why. Next: {status}",

@@ -133,7 +133,7 @@ internal sealed class UpgradeOperation : Operation
             return null;
 
         return "The run was cancelled, and its locks were released. "
-            + $"See where the upgrade stands with: ./masterplan status {summary.Cluster}{summary.There}";
+            + $"See where the upgrade stands with: {summary.Line("status", summary.Cluster)}";
     }
 
     public override async Task<double> WaitChainAsync(OperationScope scope, IReadOnlyList<LatencyLog.Entry> waits) =>

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Operations.Clusters.Upgrades;
 
@@ -27,7 +28,10 @@ internal sealed record UpgradeView(string Phase, string From, string To, DateTim
     public bool IsAbandoned { get; init; }
 
     /// <summary>All of this in sentences.</summary>
-    public string Text { get; init; } = "";
+    public string Text => new HintedText(TextParts).ToString();
+
+    /// <summary>The same sentences, with their commands as data.</summary>
+    public IReadOnlyList<TextPart> TextParts { get; init; } = [];
 
     /// <summary>Null if the cluster's version has never changed, or has changed without a record.</summary>
     public static UpgradeView? Of(ClusterRow cluster, UpgradeRecord? record, UpgradeWork work, DateTimeOffset now)
@@ -51,7 +55,7 @@ internal sealed record UpgradeView(string Phase, string From, string To, DateTim
 
         var state = view.State(record, now);
         var advice = view.Advice(record, cluster.Name);
-        return view with { Text = $"{state} {advice}".TrimEnd() };
+        return view with { TextParts = HintedText.Join(" ", state, advice).Parts };
     }
 
     private static string WayBackOf(UpgradeRecord record) => record switch
@@ -66,7 +70,7 @@ internal sealed record UpgradeView(string Phase, string From, string To, DateTim
 
     private static string At(DateTimeOffset time) => $"{time.UtcDateTime:yyyy-MM-dd HH:mm} UTC";
 
-    private string State(UpgradeRecord record, DateTimeOffset now)
+    private HintedText State(UpgradeRecord record, DateTimeOffset now)
     {
         var build = ProgramBuild.Of(record.Higher, record.Lower);
         return record.Phase switch
@@ -79,14 +83,14 @@ internal sealed record UpgradeView(string Phase, string From, string To, DateTim
         };
     }
 
-    private string StateOfSoak(string build, DateTimeOffset now)
+    private HintedText StateOfSoak(string build, DateTimeOffset now)
     {
         if (SoakEnds is not { } end)
             return $"The control plane is changing from {From} to {build}.";
         if (Run is null)
             return $"The control plane has {build}; the nodes have {From}.";
 
-        var show = $"`masterplan runs show {Run}`";
+        var show = new Hint("runs", "show", Run);
         if (NeedsPerson)
             return $"The control plane soaks {build}, and the run waits for a person: {show} says why.";
         if (end <= now)
@@ -96,23 +100,30 @@ internal sealed record UpgradeView(string Phase, string From, string To, DateTim
         return $"The control plane soaks {build} until {At(end)}. Then run {Run} {next}.";
     }
 
-    private string Advice(UpgradeRecord record, string cluster)
+    private HintedText Advice(UpgradeRecord record, string cluster)
     {
-        var rollback = $"`masterplan rollback {cluster}`";
-        var back = (record.Phase, WayBack) switch
-        {
-            (_, "none") => "",
-            (UpgradePhase.RollingBack, _) when IsAbandoned => $"No run finishes it; repeat {rollback}.",
-            (UpgradePhase.RollingBack, _) => "",
-            (_, "checked") => $"{rollback} takes it back as long as {From} can read all data.",
-            _ when record.Lower.Minor == record.Higher.Minor => $"{rollback} takes it back at any time.",
-            _ => $"Until it is completed, {rollback} takes it back and loses nothing.",
-        };
-
+        var rollback = new Hint("rollback", cluster);
         if (IsAbandoned && record.Phase != UpgradePhase.RollingBack)
-            return $"No run completes it; `masterplan upgrade {cluster} --to {To}` does. {back}";
+        {
+            var upgrade = new Hint("upgrade", cluster, "--to", To);
+            return HintedText.Join(" ", $"No run completes it; {upgrade} does.", WayBackText(record, rollback));
+        }
 
-        return back;
+        return WayBackText(record, rollback);
+    }
+
+    private HintedText WayBackText(UpgradeRecord record, Hint rollback)
+    {
+        if (WayBack == "none" || (record.Phase == UpgradePhase.RollingBack && !IsAbandoned))
+            return "";
+        if (record.Phase == UpgradePhase.RollingBack)
+            return $"No run finishes it; repeat {rollback}.";
+        if (WayBack == "checked")
+            return $"{rollback} takes it back as long as {From} can read all data.";
+        if (record.Lower.Minor == record.Higher.Minor)
+            return $"{rollback} takes it back at any time.";
+
+        return $"Until it is completed, {rollback} takes it back and loses nothing.";
     }
 }
 

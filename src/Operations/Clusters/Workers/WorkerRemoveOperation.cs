@@ -128,7 +128,7 @@ internal sealed class WorkerRemoveOperation : Operation
             return null;
 
         return "There was no worker to remove. "
-            + $"List the workers with: ./masterplan status {summary.Cluster}{summary.There}";
+            + $"List the workers with: {summary.Line("status", summary.Cluster)}";
     }
 
     public override Task<double> WaitChainAsync(OperationScope scope, IReadOnlyList<LatencyLog.Entry> waits) =>

@@ -11,6 +11,7 @@ using Masterplan.Activities.Provisioning;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 using Masterplan.Operations.Monitoring.Status;
 using Masterplan.Operations.Runs;
 using Masterplan.Operations.Runs.Reservations;
@@ -58,7 +59,7 @@ internal sealed class ClusterCheckup(ClusterScope scope, ClusterStatus status)
 
     private async Task<Condition> NodeAsync(string name)
     {
-        var launch = $"`masterplan bootstrap {scope.Cluster}` launches it.";
+        HintedText launch = $"{new Hint("bootstrap", scope.Cluster)} launches it.";
         if (await scope.FindInstanceAsync(name) is not { SshAddress: { } address } entry)
             return Warning(name, "It has no instance yet.", launch);
 
@@ -67,9 +68,9 @@ internal sealed class ClusterCheckup(ClusterScope scope, ClusterStatus status)
             return Ok(name, $"SSH works at {address}.");
 
         var hasAnswered = (await scope.NodeAsync(name)).HostKey is not null;
-        var console = $"`masterplan ssh {scope.Cluster} {name} --console` opens its console.";
+        HintedText console = $"{new Hint("ssh", scope.Cluster, name, "--console")} opens its console.";
         if (await Silence.ObserveAsync(scope, entry) is not { } silence)
-            return Failed(name, "Its instance was deleted.", $"`masterplan status {scope.Cluster}` names the way to replace it.");
+            return Failed(name, "Its instance was deleted.", $"{new Hint("status", scope.Cluster)} names the way to replace it.");
         if (silence.Ssh != PortState.Open)
             return Failed(name, silence.Describe(), $"{silence.Cause(scope.Plan.Spec, hasAnswered)} {console}");
 
@@ -86,7 +87,7 @@ internal sealed class ClusterCheckup(ClusterScope scope, ClusterStatus status)
         {
             var instance = await scope.Service<IWorkflowInstances>().GetAsync(run.Id, token);
             var name = await scope.Service<UsersRuns>().WorkflowNameAsync(instance, token);
-            var remedy = $"`masterplan runs show {run.Id}` names the cause.";
+            HintedText remedy = $"{new Hint("runs", "show", run.Id)} names the cause.";
             lines.Add(Warning(check, $"A run of '{name}' is suspended.", remedy));
         }
 
@@ -98,7 +99,7 @@ internal sealed class ClusterCheckup(ClusterScope scope, ClusterStatus status)
         var advice = await StatusAdvice.OfAsync(status, scope.Service<IServiceProvider>(), scope.CancellationToken);
         var cause = status.Findings.Select(finding => finding.Text).Concat(advice.Select(one => one.Subject)).FirstOrDefault();
         var verdict = $"The cluster is {status.Health}. {cause}".TrimEnd();
-        var remedy = $"`masterplan status {scope.Cluster}` names each cause and its remedy.";
+        HintedText remedy = $"{new Hint("status", scope.Cluster)} names each cause and its remedy.";
 
         // A suspended run changes the word, but not the fact.
         var isOut = status.ApiServer is null && status.Conditions.Any(condition => condition is { IsFinding: true, IsGrave: true });
@@ -111,7 +112,7 @@ internal sealed class ClusterCheckup(ClusterScope scope, ClusterStatus status)
 
     private async Task<Condition> IngressAsync(string check)
     {
-        var remedy = $"Run `masterplan bootstrap {scope.Cluster}`. Edited workflows need the step 'Publish ingress'.";
+        HintedText remedy = $"Run {new Hint("bootstrap", scope.Cluster)}. Edited workflows need the step 'Publish ingress'.";
         if (await IngressAddress.FindAsync(scope) is not { } ip)
             return Failed(check, "Its elastic IP does not exist.", remedy);
 
@@ -135,24 +136,24 @@ internal sealed class ClusterCheckup(ClusterScope scope, ClusterStatus status)
     {
         var claims = await BoundClaim.ListAsync(scope, await scope.AnyApiServerAsync());
         if (claims.Count == 0)
-            return Ok(check, "The cluster has no bound claim.");
+            return Ok(check, "The cluster has no bound PVC.");
 
         var uncovered = string.Join(", ", claims.Where(claim => !claim.IsCovered));
         if (uncovered.Length > 0)
             return Warning(check, $"No backup covers {uncovered}.",
-                "Add claims on Exoscale's volumes to backup.volumes.");
+                "Add PVCs on Exoscale's volumes to backup.volumes.");
 
         var saved = (await BackupSnapshot.ListAsync(scope)).Where(one => one.IsReady).Select(one => one.Volume);
         var unsaved = string.Join(", ", claims.ExceptBy(saved, claim => claim.CloudId!.Value));
         return unsaved.Length == 0
-            ? Ok(check, "Every claim has a snapshot.")
-            : Warning(check, $"There is no snapshot of {unsaved}.", $"Run `masterplan backup {scope.Cluster}`.");
+            ? Ok(check, "Every PVC has a snapshot.")
+            : Warning(check, $"There is no snapshot of {unsaved}.", $"Run {new Hint("backup", scope.Cluster)}.");
     }
 
     private Condition Backup(string check)
     {
         var drills = status.Backup.Drills;
-        var remedy = $"Run `masterplan backup {scope.Cluster}`, then `masterplan backup {scope.Cluster} --verify`.";
+        HintedText remedy = $"Run {new Hint("backup", scope.Cluster)}, then {new Hint("backup", scope.Cluster, "--verify")}.";
         if (drills.DescribeFailure() is { } failure)
             return Warning(check, failure, remedy);
         return drills.Proven is null ? Warning(check, "No backup is proven.", remedy) : Ok(check, drills.DescribeProof(scope.Cluster));
@@ -160,11 +161,11 @@ internal sealed class ClusterCheckup(ClusterScope scope, ClusterStatus status)
 
     private Condition Channels(string check) => scope.Service<NotificationChannels>().Names() is { Count: > 0 } names
         ? Ok(check, "Problems go to: " + string.Join(", ", names))
-        : Warning(check, "There is no channel, so problems reach nobody.", "Add one with `masterplan notifications add`.");
+        : Warning(check, "There is no channel, so problems reach nobody.", $"Add one with {new Hint("notifications", "add")}.");
 
     private Condition Schedules(string check) => scope.Service<HostSetup>().Role == HostRole.Serves
         ? Ok(check, "A server runs them.")
-        : Warning(check, "No server runs on this data folder, so nothing backs up, renews or repairs.", "Keep `masterplan serve` running.");
+        : Warning(check, "No server runs on this data folder, so nothing backs up, renews or repairs.", $"Run {new Hint("serve")}.");
 
     private Condition Advisories(string check)
     {

@@ -13,6 +13,10 @@ internal sealed record DoctorLine(string Check, string Status, string Message, s
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
+    /// <summary>The remedy, with its commands as data. Null if it has none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<TextPart>? RemedyParts { get; init; }
+
     public static DoctorLine Of(Condition condition)
     {
         var status = Expectation.Of([condition], baseline: null, new(TimeSpan.Zero, TimeSpan.MaxValue)) switch
@@ -21,18 +25,21 @@ internal sealed record DoctorLine(string Check, string Status, string Message, s
             { Waits: true } => "unknown",
             _ => condition.IsDue ? "warning" : Failure,
         };
-        return new(condition.Key, status, condition.Cause, condition.IsTrue ? null : condition.Advice);
+        return new(condition.Key, status, condition.Cause, condition.IsTrue ? null : condition.Advice)
+        {
+            RemedyParts = condition.AdviceParts,
+        };
     }
 
     public static Condition Ok(string check, string message) => new Condition(check, check) { Cause = message }.Holds();
 
-    public static Condition Warning(string check, string message, string remedy) =>
+    public static Condition Warning(string check, string message, HintedText remedy) =>
         Failed(check, message, remedy) with { Kind = ConditionKind.Care };
 
-    public static Condition Failed(string check, string message, string remedy) =>
+    public static Condition Failed(string check, string message, HintedText remedy) =>
         new Condition(check, check).Fails("A check of the doctor fails", message).Advise(remedy);
 
-    public static Condition Unknown(string check, string message, string remedy) =>
+    public static Condition Unknown(string check, string message, HintedText remedy) =>
         new Condition(check, check).Unknown(message).Advise(remedy);
 
     /// <summary>A check that gets no answer is unknown, and does not prevent the others.</summary>

@@ -7,6 +7,7 @@ using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Scopes;
 using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 using Masterplan.Activities.Upgrades.Patches;
 using static Masterplan.Operations.Monitoring.Doctor.DoctorLine;
 
@@ -79,7 +80,7 @@ internal sealed class SourceChecks(ClusterScope scope)
 
     private async Task<Condition> DownloadsAsync(string check)
     {
-        var remedy = $"Correct the versions, or fill the mirror with what `masterplan artifacts list {scope.Cluster}` shows.";
+        HintedText remedy = $"Correct the versions, or fill the mirror with what {new Hint("artifacts", "list", scope.Cluster)} shows.";
         if (scope.MirrorLogin() is not null)
             return Unknown(check, "The mirror needs a password, and was not asked.", remedy);
 
@@ -87,7 +88,7 @@ internal sealed class SourceChecks(ClusterScope scope)
         return await FindAsync(check, [.. binaries.Select(url => NodeArtifacts.Download(Spec, url))], remedy);
     }
 
-    private async Task<Condition> FindAsync(string check, List<string> urls, string remedy)
+    private async Task<Condition> FindAsync(string check, List<string> urls, HintedText remedy)
     {
         var source = scope.Service<IArtifactSource>();
         var found = await Task.WhenAll(urls.Select(url => source.FindAsync(url, scope.CancellationToken)));

@@ -1,6 +1,7 @@
 using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
+using Masterplan.Operations.Runs.Incidents;
 using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Runs;
@@ -35,7 +36,7 @@ internal sealed class FreePortWatch(
         var byRun = (await instances.OpenIncidentsAsync(token)).GroupBy(incident => incident.RootInstanceId);
 
         // A retry would also repeat a step that has failed for another reason, and a person has to decide on that.
-        foreach (var incidents in byRun.Where(incidents => incidents.All(incident => incident.Cause == Causes.EtcdPortBusy)))
+        foreach (var incidents in byRun.Where(incidents => incidents.All(incident => incident.ReadCause() is Cause.EtcdPortBusy)))
         {
             try
             {

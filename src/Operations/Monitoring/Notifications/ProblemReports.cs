@@ -121,12 +121,10 @@ internal sealed class ProblemReports(
 
     private static string Describe(Incident incident, WorkflowInstance run)
     {
-        var next = IncidentRemedy.NeedsCancel([incident])
-            ? $"To cancel it: `masterplan {IncidentRemedy.CancelOf(incident)} {run.Id}`"
-            : $"Then: `masterplan {IncidentRemedy.RetryOf(incident)} {run.Id}`";
+        var next = IncidentRemedy.Closing([incident], run.Id, hint => $"{hint}");
         return $"""
             Step '{incident.DisplayName}' failed: {incident.Message}
-            {RunRemedies.Of(incident, ClusterOf(run))}
+            {RunRemedies.Of([incident], ClusterOf(run))}
             Details: `masterplan runs show {run.Id}`. {next}.
             """;
     }

@@ -2,6 +2,7 @@ using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Steps;
 using Masterplan.Operations.Catalog;
 
 namespace Masterplan.Operations.Monitoring.Status;
@@ -42,8 +43,8 @@ internal static class CareConditions
         var name = status.Cluster;
         if (status.Problem is { } problem)
         {
-            var broken = Due("broken", "The cluster's records cannot be read", problem);
-            yield return broken with { IsGrave = true, Alert = $"The records of cluster '{name}' cannot be read" };
+            var broken = Due("broken", "The cluster's state cannot be read", problem);
+            yield return broken with { IsGrave = true, Alert = $"The state of cluster '{name}' cannot be read" };
         }
 
         if (status is { DisruptionLock: { } holding, Runs: [] })
@@ -85,14 +86,14 @@ internal static class CareConditions
 
         if (backup.VolumeGaps is [var gap, ..] gaps)
         {
-            var more = gaps.Count > 1 ? $" `masterplan backup {name} --list` names {gaps.Count - 1} more." : "";
-            var snapshots = Due("snapshots", "Volumes are not backed up", gap + more)
-                .AdviseCommand($"backup {name}", "tries again");
+            var snapshots = Due("snapshots", "Volumes are not backed up", gap).AdviseCommand($"backup {name}", "tries again");
+            if (gaps.Count > 1)
+                snapshots = snapshots.AdviseAlso($"{new Hint("backup", name, "--list")} names {gaps.Count - 1} more.");
             yield return snapshots with { Alert = $"The backup of cluster '{name}' lacks volumes" };
         }
 
         if (backup.Drills.DescribeFailure() is { } drill)
-            yield return Due("drill", "A backup failed its drill", drill, $"backup {name} --verify") with { IsGrave = true };
+            yield return Due("drill", "A backup failed its restore test", drill, $"backup {name} --verify") with { IsGrave = true };
     }
 
     /// <summary>The cloud and the bucket may lack what the records or Kubernetes still have.</summary>
@@ -113,8 +114,8 @@ internal static class CareConditions
         if (backup.LostVolumes.Count > 0)
         {
             var lost =
-                Due("lost-volumes", "Claims have lost their volumes", string.Join(' ', backup.LostVolumes));
-            var alert = $"Claims of cluster '{name}' have lost their volumes";
+                Due("lost-volumes", "PVCs have lost their volumes", string.Join(' ', backup.LostVolumes));
+            var alert = $"PVCs of cluster '{name}' have lost their volumes";
             yield return lost with { IsGrave = true, Alert = alert };
         }
     }
@@ -131,7 +132,7 @@ internal static class CareConditions
         }
 
         if (status.Rotation is { } rotation)
-            yield return Due("rotation", "A rotation of the keys is open", rotation.Text);
+            yield return Due("rotation", "A rotation of the keys is open", "").Advise(new(rotation.TextParts));
     }
 
     private static IEnumerable<Condition> OfLeftovers(ClusterStatus status) =>
@@ -139,7 +140,7 @@ internal static class CareConditions
         .. Each("credentials", "Old credentials are in use", status.Rotation?.OldCredentials ?? []),
         .. Each("instance", "An unknown instance has the cluster's label", status.UnknownMachines),
         .. Each("drain", "A drain was not cleaned up", status.Leftovers, $"drain-cleanup {status.Cluster}"),
-        .. Each("volume", "A volume has no claim", status.KeptVolumes.Select(volume => $"{volume}")),
+        .. Each("volume", "A volume has no PVC", status.KeptVolumes.Select(volume => $"{volume}")),
         .. Each("spec", "The spec has a warning", status.Warnings),
     ];
 }

@@ -55,7 +55,7 @@ internal sealed record ClusterStatus
     /// <summary>The causes of trouble that were found. With any of them, the cluster is not healthy.</summary>
     public IReadOnlyList<Finding> Findings { get => field ?? Finding.Among(Conditions); init; }
 
-    /// <summary>Spare workers and extra replicas that no run is going to remove.</summary>
+    /// <summary>Surge nodes and surge pods that no run is going to remove.</summary>
     public IReadOnlyList<string> Leftovers { get; init; } = [];
 
     /// <summary>Set if a run has ended before every node had the settings of the spec.</summary>
@@ -263,7 +263,7 @@ internal static class CertificateLife
         if (!IsShort(days))
             return state;
 
-        return $"{state} Renew them with: ./masterplan certificates {cluster} --renew";
+        return $"{state} Renew them with: {Hints.Line("certificates", cluster, "--renew")}";
     }
 }
 

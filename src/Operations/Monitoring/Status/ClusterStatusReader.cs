@@ -23,6 +23,7 @@ using Masterplan.Operations.Runs.Reservations;
 using Masterplan.Operations.Setup;
 using Masterplan.Operations.Triggers;
 using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Execution.Triggers;
 
 namespace Masterplan.Operations.Monitoring.Status;
 
@@ -94,7 +95,9 @@ internal sealed class ClusterStatusReader(
             return conditions;
 
         var repairs = await services.GetRequiredService<RepairRecords>().ReadAsync(snapshot.Cluster, cancellationToken);
-        return conditions.Select(condition => ComingRepair.AddTo(condition, snapshot, repairs));
+        var schedules = await services.GetRequiredService<IScheduleControl>().ListAsync(cancellationToken);
+        var isPaused = !schedules.Any(schedule => schedule is { DefinitionId: WorkflowIds.RepairCheck, PausedAt: null });
+        return conditions.Select(condition => ComingRepair.AddTo(condition, snapshot, repairs, isPaused));
     }
 
     private async Task<ClusterStatus> DescribeAsync(ClusterRow row, ClusterPlan plan, ClusterLook look, CancellationToken cancellationToken)

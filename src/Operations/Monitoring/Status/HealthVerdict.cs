@@ -27,10 +27,10 @@ internal static class HealthVerdict
         {
             Kind = ConditionKind.Resource,
             IsGrave = true,
-            Alert = $"This host's records of cluster '{cluster}' are behind",
+            Alert = $"This host's state of cluster '{cluster}' is stale",
         };
         var fetch = Remedy.Run(Remedy.Always, OldRecordsException.CommandFor(cluster));
-        return records.Fails("This host's records are behind", lag.Finding).Advise(OldRecordsException.AdviceFor(cluster), fetch);
+        return records.Fails("This host's state is stale", lag.Finding).Advise(OldRecordsException.AdviceFor(cluster), fetch);
     }
 
     /// <summary>A run is at work on a cluster that is not healthy, whether or not etcd has a quorum.</summary>

@@ -4,30 +4,24 @@ namespace Masterplan.Operations.Monitoring.Status;
 
 internal static class PathTexts
 {
-    public static OrderedDictionary<string, string> Labels { get; } = new()
+    public static OrderedDictionary<string, string> Labels { get; } = new(LabelsOfNetwork)
     {
-        [PathKinds.Node] = "Node to node",
-        [PathKinds.Pod] = "Pod to pod",
         [PathKinds.RealPod] = "Running pods",
         [PathKinds.OwnPod] = "Node to its pods",
-        [PathKinds.FullSize] = "Large packets",
-        [PathKinds.Webhook] = "Master to pod",
-        [PathKinds.Service] = "Services",
-        [PathKinds.Api] = "Pod to API",
-        [PathKinds.Dns] = "DNS",
         [PathKinds.EachDns] = "Each DNS server",
-        [PathKinds.DnsServer] = "CoreDNS pods",
-        [PathKinds.Ingress] = "Ingress",
         [PathKinds.Admission] = "Admission",
         [PathKinds.NewPod] = "New pods",
         [UsageKinds.ApiAddress] = "API addresses",
         [UsageKinds.IngressAddress] = "Ingress addresses",
         [UsageKinds.Route] = "Ingress routes",
         [UsageKinds.LoadBalancer] = "Load balancers",
+        [UsageKinds.NodePort] = "Node ports",
+        [UsageKinds.HostPort] = "Host ports",
         [UsageKinds.Outbound] = "Outgoing traffic",
         [UsageKinds.OutsideName] = "Outside names",
         [UsageKinds.Creation] = "New workloads",
         [UsageKinds.Write] = "Webhooks",
+        [UsageKinds.Policy] = "Admission policies",
         [UsageKinds.Conversion] = "Conversions",
         [UsageKinds.Extension] = "Extensions",
         [UsageKinds.Leader] = "Leaders",
@@ -43,13 +37,15 @@ internal static class PathTexts
         [UsageKinds.Token] = "Tokens",
     };
 
+    private static Dictionary<string, string> LabelsOfNetwork => NetworkMatrix.Cells.ToDictionary(cell => cell.Kind, cell => cell.Label);
+
     /// <summary>A cluster can be healthy although its drift could not be read, but not in silence.</summary>
     public static IEnumerable<string> Gaps(ClusterStatus status)
     {
         var unread =
             from condition in status.Conditions
             where condition.IsUnknown && status.Health == HealthVerdict.Healthy
-            select $"Not known: {condition.Cause}";
+            select $"Not checked: {condition.Cause}";
         return Gaps(status.Paths).Concat(unread.Distinct());
     }
 

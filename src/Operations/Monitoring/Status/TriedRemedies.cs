@@ -1,7 +1,7 @@
-using System.Text.RegularExpressions;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Authoring;
@@ -16,7 +16,7 @@ internal sealed record Sighting(DateTimeOffset Since, List<string> Commands);
 internal sealed record Attempt(string Command, DateTimeOffset Began, DateTimeOffset Ended);
 
 /// <summary>Withdraws a remedy that was tried for a finding, and has not ended it.</summary>
-internal sealed partial class TriedRemedies(ReservationBook reservations, AuditLog audit, IWorkflowInstances instances)
+internal sealed class TriedRemedies(ReservationBook reservations, AuditLog audit, IWorkflowInstances instances)
 {
     private const string Kind = "findings";
     private const int MostEntries = 50;
@@ -50,19 +50,25 @@ internal sealed partial class TriedRemedies(ReservationBook reservations, AuditL
             return finding;
 
         var (last, left) = (tried[^1].Attempt, finding.Remedies.Except(tried.Select(one => one.Remedy)).ToList());
-        var commands = finding.Remedies.SelectMany(LinesOf).ToList();
-        List<string> sentences =
-        [
-            $"`masterplan {last.Command}` ran at {last.Ended.UtcDateTime:HH:mm} UTC, and has not helped so far.",
-            .. SentenceEnd().Split(finding.Advice).Where(sentence => !commands.Exists(sentence.Contains)),
-        ];
-        var next = string.Join(", then ", left.SelectMany(LinesOf));
-        if (next.Length > 0)
-            sentences.Add($"If the fault stays, try {next}.");
-        if (sentences.Count == 1)
-            sentences.Add("The cause may be a recent change of a node or a workload that Masterplan does not manage.");
+        var tries = $"ran at {last.Ended.UtcDateTime:HH:mm} UTC, and has not helped so far.";
+        return finding.Advise($"{Hint.Of(last.Command)} {tries} {WhatIsLeft(finding, left)}", left);
+    }
 
-        return finding.Advise(string.Join(' ', sentences), left);
+    private static HintedText WhatIsLeft(Condition finding, List<Remedy> left)
+    {
+        var ofRemedies = finding.Remedies.SelectMany(HintsOf).Select(hint => hint.Line);
+        var showing = finding.HintedAdvice.Hints.ExceptBy(ofRemedies, hint => hint.Line).ToList();
+        var next = left.SelectMany(HintsOf).ToList();
+
+        List<HintedText> sentences = [.. left.Select(remedy => remedy.ByHand).OfType<string>()];
+        if (showing.Count > 0)
+            sentences.Add($"{HintedText.Join(" or ", showing)} shows more.");
+        if (next.Count > 0)
+            sentences.Add($"If the fault stays, try {HintedText.Join(", then ", next)}.");
+        if (sentences.Count == 0)
+            return "The cause may be a recent change of a node or a workload that Masterplan does not manage.";
+
+        return HintedText.Join(" ", sentences);
     }
 
     /// <summary>A command that restarts a pod ends with the pod's id, which the restart changes.</summary>
@@ -71,8 +77,7 @@ internal sealed partial class TriedRemedies(ReservationBook reservations, AuditL
 
     private static string CommandOf(Remedy remedy) => remedy.Commands.Count == 0 ? "" : string.Join(' ', remedy.Commands[^1]);
 
-    private static IEnumerable<string> LinesOf(Remedy remedy) =>
-        remedy.Commands.Select(command => $"`masterplan {string.Join(' ', command)}`");
+    private static IEnumerable<Hint> HintsOf(Remedy remedy) => remedy.Commands.Select(command => new Hint(command));
 
     /// <summary>A run hides some findings while it works, so none is forgotten then.</summary>
     private Dictionary<string, Sighting> Remember(string cluster, List<Condition> conditions, DateTimeOffset seen, bool isBesideRun)
@@ -131,7 +136,4 @@ internal sealed partial class TriedRemedies(ReservationBook reservations, AuditL
 
         return attempts;
     }
-
-    [GeneratedRegex(@"(?<=\.) (?=[A-Z`])")]
-    private static partial Regex SentenceEnd();
 }

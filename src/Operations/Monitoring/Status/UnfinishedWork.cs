@@ -3,6 +3,7 @@ using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Specs;
+using Masterplan.Activities.Steps;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Certificates;
 using Masterplan.Operations.Runs;
@@ -80,12 +81,13 @@ internal sealed class UnfinishedWork(
         var command = $"{operation.Command} {operation.Switch ?? attempt.Replaced}".TrimEnd();
         var ending = run.SubStatus == WorkflowSubStatus.Cancelled ? "was cancelled" : "failed";
         var cause = $"'{command}' stopped halfway: run {run.Id} {ending} after it had changed the cluster.";
-        var repeat = FollowsSpec(operation) && !operation.Footprint.Does(Duties.ConfigureCluster)
-            ? $"Repeat the operation, or bring the cluster to its spec with `masterplan bootstrap {scope.Cluster}`."
-            : "Repeat the operation.";
+        HintedText repeat = "Repeat the operation.";
+        if (FollowsSpec(operation) && !operation.Footprint.Does(Duties.ConfigureCluster))
+            repeat = $"Repeat the operation, or bring the cluster to its spec with {new Hint("bootstrap", scope.Cluster)}.";
+
         return new Condition($"{Key}/{run.Id}", "run") { Kind = ConditionKind.Care }
             .Fails("An operation stopped halfway", cause)
-            .Advise($"{repeat} To leave it as it is: `masterplan runs dismiss {run.Id}`.");
+            .Advise($"{repeat} To leave it as it is: {new Hint("runs", "dismiss", run.Id)}.");
     }
 
     private bool IsDismissed(WorkflowInstance run) =>

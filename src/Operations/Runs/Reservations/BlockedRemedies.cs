@@ -1,6 +1,7 @@
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Steps;
 using Masterplan.Operations.Catalog;
 
 namespace Masterplan.Operations.Runs.Reservations;
@@ -20,15 +21,12 @@ internal static class BlockedRemedies
         if (!isOfMachine)
         {
             var lastResort = Clear(finding.Remedies[0], work) with { When = Remedy.StillFails };
-            var advice = $"{finding.Advice} If run '{run}' cannot finish before that, cancel it.";
+            HintedText advice = $"{finding.HintedAdvice} If run '{run}' cannot finish before that, cancel it.";
             return finding.Advise(advice, finding.Remedies[0], lastResort);
         }
 
-        return finding with
-        {
-            Advice = $"{finding.Advice} Before that command, run `masterplan runs cancel {run}`.",
-            Remedies = [.. finding.Remedies.Select(remedy => Clear(remedy, work))],
-        };
+        var cleared = finding with { Remedies = [.. finding.Remedies.Select(remedy => Clear(remedy, work))] };
+        return cleared.AdviseAlso($"Before that command, run {new Hint("runs", "cancel", run)}.");
     }
 
     public static Remedy Clear(Remedy remedy, ClusterWork work)

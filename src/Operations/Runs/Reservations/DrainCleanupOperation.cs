@@ -25,7 +25,7 @@ internal sealed class DrainCleanupOperation : Operation
         Footprint.Routine with { Priority = Priority.Background, Keeps = Parts.WorkerList | Parts.Drains };
 
     public override IReadOnlyList<string> Effects =>
-        ["Deployments lose the extra replica of an interrupted drain.", "Spare workers are drained and deleted."];
+        ["Deployments lose the surge pod of an interrupted drain.", "Surge nodes are drained and deleted."];
 
     public override IReadOnlyList<Goal> GoalsOf(OperationScope scope) => [new(MissedAsync)];
 
@@ -33,7 +33,7 @@ internal sealed class DrainCleanupOperation : Operation
     {
         var hasSpares =
             await scope.Get<DrainLeftovers>().HasSparesAsync(scope.Cluster, scope.CancellationToken);
-        return hasSpares ? $"cluster '{scope.Cluster}' still has spare workers" : null;
+        return hasSpares ? $"cluster '{scope.Cluster}' still has surge nodes" : null;
     }
 
     public override Task<double> WaitChainAsync(OperationScope scope, IReadOnlyList<LatencyLog.Entry> waits) =>

@@ -162,7 +162,7 @@ internal sealed class LossApprovals(
     {
         context.SetProperty(WaitsProperty, true);
         DurableActivity.RenewDeadline(context);
-        return new(progress.Waiting) { Progress = progress with { IsUnlimited = true } };
+        return NotYetException.Of(progress with { IsUnlimited = true });
     }
 
     /// <summary>A failed child would only suspend its operation, which would keep its reservations.</summary>

@@ -2,7 +2,6 @@ using System.Text.Encodings.Web;
 using Masterplan.Activities.Records;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Runs.Incidents;
-using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Execution;
@@ -81,7 +80,7 @@ internal sealed record WebhookNotice(string Event, string Run, string Workflow, 
     {
         var status = RunLine.StatusOf(run);
         var notice = Of(run, status, cause is null ? null
-            : new(cause.DisplayName, null, cause.Message, Hints.Apply($"See what happened with: ./masterplan runs show {run.Id}")),
+            : new(cause.DisplayName, null, cause.Message, $"See what happened with: masterplan runs show {run.Id}"),
             run.FinishedAt!.Value);
         return notice with { HandledFailure = RunLine.HandledFailureOf(run) };
     }
@@ -94,10 +93,10 @@ internal sealed record WebhookNotice(string Event, string Run, string Workflow, 
 
     private static string RemedyOf(WorkflowInstance run, Incident incident)
     {
-        var advice = RunRemedies.Of(incident, run.CorrelationId);
+        var advice = RunRemedies.Of([incident], run.CorrelationId);
         var alternatives = IncidentRemedy.MaySkip(incident) ? "   (or skip, or cancel)" : "   (or cancel)";
         var others = IncidentRemedy.NeedsCancel([incident]) ? "" : alternatives;
-        return Hints.Apply($"{advice} {IncidentRemedy.Closing(incident)} {run.Id}{others}");
+        return $"{advice} {IncidentRemedy.Closing([incident], run.Id, hint => hint.Line)}{others}";
     }
 
     public string ToJson() => JsonSerializer.Serialize(this, Options);

@@ -20,7 +20,8 @@ public static class AdmissionWebhooks
     internal static bool RefusePod(ApiCluster cluster, string scope, JsonObject labels) =>
         Failing(cluster, new("create", "", "pods", "", scope, ""), labels) is not null;
 
-    private static string? Failing(ApiCluster cluster, AccessRequest request, JsonObject? labels)
+    /// <summary>Whether the rules and selectors of a webhook or an admission policy take the request.</summary>
+    internal static bool Intercepts(ApiCluster cluster, JsonNode? match, string rules, AccessRequest request, JsonObject? labels)
     {
         var operation = request.Verb switch
         {
@@ -30,14 +31,17 @@ public static class AdmissionWebhooks
             "delete" or "deletecollection" => "DELETE",
             _ => null,
         };
-        if (operation is null || request.Group == "admissionregistration.k8s.io")
-            return null;
-        return Configurations.SelectMany(plural => cluster.Objects.List(plural)).SelectMany(found => found.Items("webhooks"))
-            .Where(webhook => webhook.Text("failurePolicy") != "Ignore")
-            .Where(webhook => webhook.Items("rules").Any(rule => Matches(rule, operation, request)))
-            .Where(webhook => Holds(webhook.At("objectSelector"), labels) && Selects(cluster, webhook, request.Scope))
-            .FirstOrDefault(webhook => !HasBackend(cluster, webhook.At("clientConfig")))?.Text("name");
+        return operation is not null && request.Group != "admissionregistration.k8s.io"
+            && match.Items(rules).Any(rule => Matches(rule, operation, request))
+            && Holds(match.At("objectSelector"), labels) && Selects(cluster, match, request.Scope);
     }
+
+    private static string? Failing(ApiCluster cluster, AccessRequest request, JsonObject? labels) => Configurations
+        .Where(_ => request.Verb is not ("get" or "list" or "watch"))
+        .SelectMany(plural => cluster.Objects.List(plural))
+        .SelectMany(found => found.Items("webhooks"))
+        .Where(webhook => webhook.Text("failurePolicy") != "Ignore" && Intercepts(cluster, webhook, "rules", request, labels))
+        .FirstOrDefault(webhook => !HasBackend(cluster, webhook.At("clientConfig")))?.Text("name");
 
     /// <summary>Nothing listens on a node's loopback address. Hosts outside the rehearsal are taken to answer.</summary>
     public static bool Answers(string? url) =>
@@ -56,7 +60,7 @@ public static class AdmissionWebhooks
             && rule.Text("scope") != otherScope;
     }
 
-    private static bool Selects(ApiCluster cluster, JsonObject webhook, string scope)
+    private static bool Selects(ApiCluster cluster, JsonNode? webhook, string scope)
     {
         if (scope.Length == 0)
             return true;

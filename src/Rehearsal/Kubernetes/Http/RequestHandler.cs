@@ -35,6 +35,8 @@ public sealed class RequestHandler(ApiServer server)
                 throw new ApiException(500, "InternalError", EtcdSpace.Exceeded);
             else if (server.CallsWebhooks && AdmissionWebhooks.Failing(server.Cluster, access) is { } webhook)
                 throw new ApiException(500, "InternalError", AdmissionWebhooks.FailedCall(webhook));
+            else if (AdmissionPolicies.Refusal(server.Cluster, access) is { } refusal)
+                throw new ApiException(422, "Invalid", refusal);
             else
                 await _resources.Serve(context, info, user);
         }

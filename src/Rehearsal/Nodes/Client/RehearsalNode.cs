@@ -67,7 +67,7 @@ public sealed class RehearsalNode(
         catch (Exception e) when (e is HttpRequestException or IOException
             || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
         {
-            throw new NodeException($"Node '{name}' ({address}) dropped the connection during '{verb}': {e.Message}", isTransient: true, e);
+            throw NodeException.Unreachable(name, $"Node '{name}' ({address}) dropped the connection during '{verb}': {e.Message}", e);
         }
     }
 
@@ -87,7 +87,7 @@ public sealed class RehearsalNode(
         throw response.StatusCode switch
         {
             HttpStatusCode.ServiceUnavailable =>
-                new NodeException($"Node '{name}' ({address}) cannot be reached: connection refused.", isTransient: true),
+                NodeException.Unreachable(name, $"Node '{name}' ({address}) cannot be reached: connection refused."),
             HttpStatusCode.Forbidden =>
                 new NodeException($"Node '{name}' ({address}) refused the key: permission denied (publickey).", isTransient: false)
                 {

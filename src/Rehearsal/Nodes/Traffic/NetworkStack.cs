@@ -29,6 +29,9 @@ public enum NetworkFault
 
     /// <summary>The CNI plugin has lost its list of addresses, and gives new pods those of running pods.</summary>
     ForgottenAddresses,
+
+    /// <summary>The bridge returns no packet to the pod that has sent it.</summary>
+    NoHairpin,
 }
 
 /// <summary>One machine's part of the data plane. Unlike on a real node, routes and rules end with the program that wrote them.</summary>
@@ -165,6 +168,9 @@ public sealed class NetworkStack(SimulatedMachine machine)
                 return Ok();
             case ["ip", "link", "set", "eth0", "mtu", var size] when int.TryParse(size, out var mtu):
                 Set(NetworkFault.SmallMtu, mtu < UsualMtu);
+                return Ok();
+            case ["ip", "link", "set", "dev", "veth0", "type", "bridge_slave", "hairpin", var mode]:
+                Set(NetworkFault.NoHairpin, mode == "off");
                 return Ok();
             case ["iptables", "-t", "raw", "-I" or "-A" or "-D", "PREROUTING", .., var port, "-j", "DROP"] when port == $"{VxlanPort}":
                 Set(NetworkFault.DroppedVxlan, !argv.Contains("-D"));

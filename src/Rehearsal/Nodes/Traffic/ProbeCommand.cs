@@ -70,11 +70,12 @@ internal sealed class ProbeCommand(SimulatedMachine machine, string podUid, stri
             "node" or "ingress" or "ingress-address" or "route" => ["curl"],
             "pod" => [.. toEnter, "ping", "socat"],
             "real-pod" => [.. toEnter, "ping"],
+            "pod-udp" or "loopback" or "hairpin" => [.. toEnter, "socat"],
             "own-pod" => ["ping"],
             "full-size" => [.. toEnter, "ip", "ping"],
-            "api" or "outbound" => [.. toEnter, "curl"],
-            "dns" or "each-dns" => [.. toEnter, "dig"],
-            "dns-server" or "outside-name" => ["dig"],
+            "api" or "outbound" or "pod-node" => [.. toEnter, "curl"],
+            "dns" or "dns-tcp" or "each-dns" => [.. toEnter, "dig"],
+            "dns-server" or "node-dns" or "node-dns-tcp" or "outside-name" => ["dig"],
             _ => ["socat"],
         };
     }
@@ -97,6 +98,8 @@ internal sealed class ProbeCommand(SimulatedMachine machine, string podUid, stri
             yield return "kube-proxy stopped";
         if (Stack.Has(NetworkFault.DroppedVxlan))
             yield return $"drops raw PREROUTING -p udp -m udp --dport {Stack.VxlanPort} -j DROP";
+        if (Stack.Has(NetworkFault.NoHairpin))
+            yield return "no-hairpin veth0";
         foreach (var link in Stack.NotForwarding)
             yield return $"no-forwarding {link}";
     }
@@ -104,23 +107,26 @@ internal sealed class ProbeCommand(SimulatedMachine machine, string podUid, stri
     private bool Passes(string[] test) => test switch
     {
         ["node", var address, _] => machine.World.Network.At(address) is { IsUp: true } other && Admits(machine, other, "tcp", 10250),
-        ["pod" or "real-pod", var address, var node] => CanSend && ReachesPod(node, address),
-        ["own-pod", ..] => true,
+        ["pod" or "pod-udp" or "real-pod", var address, var node] => CanSend && ReachesPod(node, address),
+        ["own-pod" or "local-pod" or "loopback" or "pod-node", ..] => true,
         ["each-dns", var address, var node] => CanSend && ReachesPod(node, address) && Resolves(),
         ["full-size", _, var node] => CanSend && ReachesPodsOn(node) && HaveFullMtu(machine, MachineOf(node)!),
-        ["webhook", _, var node] => ReachesPodsOn(node),
+        ["webhook" or "node-pod" or "node-pod-udp", _, var node] => ReachesPodsOn(node),
         ["service" or "new-endpoint", ..] => Stack.HasServiceRules,
+        ["hairpin", ..] => CanSend && Stack.HasServiceRules && !Stack.Has(NetworkFault.NoHairpin),
         ["api", ..] => CanSend && Stack.HasServiceRules,
         ["outbound", var address, var node] =>
             CanSend && !Stack.Has(NetworkFault.LostMasquerading) && Passes(["node", address, node]),
-        ["dns", ..] => CanSend && ReachesService("kube-system", "kube-dns") && Resolves(),
+        ["node-dns" or "node-dns-tcp", ..] => ReachesService("kube-system", "kube-dns") && Resolves(),
+        ["dns" or "dns-tcp", ..] => CanSend && ReachesService("kube-system", "kube-dns") && Resolves(),
         ["dns-server", ..] => Stack.Runs("coredns") && Resolves(),
         ["outside-name", ..] => Stack.Runs("coredns") && Forwards(),
         ["ingress", ..] => Stack.Runs("haproxy") && (Stack.Runs("traefik") || ReachesService("nginx-ingress", "nginx-ingress")),
         ["ingress-address", var url, _] => Behind(new(url)).Any(IngressRequest.Listens),
         ["load-balancer", var address, var service] =>
             Behind(new($"tcp://{address}")).Any() && Passes(["backend", address, service]),
-        ["backend", _, var service] => ReachesService(service.Split('/')[0], service.Split('/')[1]),
+        ["backend" or "node-port" or "pod-port", _, var id] when id.Split('/') is [var scope, var name] =>
+            Objects?.Find("pods", scope, name) is not null || ReachesService(scope, name),
         _ => throw new ArgumentException($"a simulated node does not know the test '{test[0]}'"),
     };
 

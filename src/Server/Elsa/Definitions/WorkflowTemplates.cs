@@ -19,7 +19,7 @@ internal static class WorkflowTemplates
         }
     }
 
-    /// <summary>The definition, and its canned results if it has any.</summary>
+    /// <summary>The definition, and its mocks if it has any.</summary>
     public static IEnumerable<(string Name, string Text)> FilesOf(string id) =>
         Files().Where(file => file.Name.StartsWith($"{id}.", StringComparison.Ordinal));
 

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Health.Findings;
+using Masterplan.Activities.Steps;
 using Masterplan.Operations.Monitoring.Status;
 using Masterplan.Server.Pages.Manual;
 using Masterplan.Server.Pages.Parts;
@@ -14,7 +15,10 @@ public sealed record Finding(Status Title, string? Cluster, string Detail)
     /// <summary>The page of the manual that explains it.</summary>
     internal string? Manual { get; init; }
 
-    internal IReadOnlyList<string> Commands { get; init; } = [];
+    /// <summary>The detail, with its commands as data.</summary>
+    internal HintedText Text { get => field ?? Detail; init; }
+
+    internal IReadOnlyList<Hint> Commands { get; init; } = [];
 
     internal IReadOnlyList<CommandButton> Actions { get; init; } = [];
 
@@ -29,8 +33,8 @@ public sealed record Finding(Status Title, string? Cluster, string Detail)
     {
         get
         {
-            var shown = ProsePiece.Split(Detail).Where(piece => piece.IsCode).Select(piece => CommandButton.Of(piece.Text)?.Label);
-            var buttons = Commands.Select(command => CommandButton.Of(command.Split(' '))).OfType<CommandButton>();
+            var shown = Text.Hints.Select(hint => CommandButton.Of([.. hint.Arguments])?.Label);
+            var buttons = Commands.Select(command => CommandButton.Of([.. command.Arguments])).OfType<CommandButton>();
             return Actions.Concat(buttons.ExceptBy(shown, button => button.Label));
         }
     }
@@ -75,9 +79,10 @@ internal static class HealthView
     private static Finding Show(Condition condition, ClusterStatus cluster)
     {
         var title = condition.IsGrave ? Status.Bad(condition.Title) : Status.Warn(condition.Title);
-        var commands = condition.Remedies.SelectMany(remedy => remedy.Commands).Select(words => string.Join(' ', words));
+        var commands = condition.Remedies.SelectMany(remedy => remedy.Commands).Select(words => new Hint(words));
         return new(title, cluster.Cluster, condition.Text)
         {
+            Text = condition.Hinted,
             Commands = [.. commands],
             Part = condition.Part,
             Manual = ManualTopics.OfFinding(condition.Key),

@@ -5,6 +5,7 @@ using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Upgrades;
 using Masterplan.Operations.Monitoring.Status;
 using Masterplan.Operations.Runs;
+using Masterplan.Operations.Runs.Incidents;
 using Masterplan.Operations.Runs.Reservations;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
@@ -75,8 +76,8 @@ internal sealed class Rejections(
         return later.Exists(IsRejection) && later.TrueForAll(incident => incident.Resolution is not ("Retried" or "Skipped"));
 
         bool IsRejection(Incident incident) =>
-            incident.ExceptionType == typeof(UpgradeRejectedException).FullName
-            || (incident.ExceptionType == typeof(UnhandledOutcomeException).FullName && IsQuestion(incident));
+            incident.IsOf<UpgradeRejectedException>()
+            || (incident.IsOf<UnhandledOutcomeException>() && IsQuestion(incident));
 
         bool IsQuestion(Incident incident) =>
             incident.ActivityType == $"Masterplan.{nameof(WaitForApproval)}" || incident.ActivityId == approval.Step;

@@ -10,7 +10,7 @@ namespace Masterplan.Server.Pages.Forms;
 /// <summary>The form of a user's own workflow. The inputs are those besides the cluster.</summary>
 internal sealed record OwnWorkflow(string Id, string Name, string? Description, IReadOnlyList<JsonObject> Inputs)
 {
-    /// <summary>Null outside a rehearsal, and if no step takes canned results.</summary>
+    /// <summary>Null outside a rehearsal, and if no step takes mocks.</summary>
     public FormField? Results { get; init; }
 
     public IReadOnlyList<string> OtherClusters { get; init; } = [];
@@ -35,7 +35,7 @@ internal sealed record OwnWorkflow(string Id, string Name, string? Description, 
         }
 
         var results = form[CannedResults.InputKey];
-        return new(Id, values) { Results = string.IsNullOrWhiteSpace(results) ? null : new("Canned results", results) };
+        return new(Id, values) { Results = string.IsNullOrWhiteSpace(results) ? null : new("Mocks", results) };
     }
 
     /// <summary>The inputs whose fields differ from the run's values.</summary>

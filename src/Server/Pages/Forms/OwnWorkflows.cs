@@ -69,7 +69,7 @@ internal sealed class OwnWorkflows(IWorkflowDefinitions definitions, NamedRuns n
         if (string.Concat(examples) is not { Length: > 0 } items)
             return null;
 
-        return new(CannedResults.InputKey, "Canned results for this rehearsal (optional)", FieldKind.Lines)
+        return new(CannedResults.InputKey, "Mocks for this rehearsal (optional)", FieldKind.Lines)
         {
             Example = $"results:{items}",
         };

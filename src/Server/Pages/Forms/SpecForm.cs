@@ -107,7 +107,7 @@ internal sealed partial class SpecForm
             // Only the YAML can show these. A control would split a setting's value at its commas.
             if (value is SpecTree or IReadOnlyList<SpecItem> || property.IsDefined(typeof(SettingAttribute)))
                 continue;
-            if (property.PropertyType.Namespace == typeof(ClusterSpec).Namespace)
+            if (ClusterSpecSchema.IsSpec(property.PropertyType))
             {
                 foreach (var inner in Controls(value, WrittenSpec.Field(written, name), $"{prefix}{name}."))
                     yield return inner;

@@ -7,13 +7,10 @@ using Masterplan.Server.Pages.Clusters;
 
 namespace Masterplan.Server.Pages.Parts;
 
-/// <summary>The page that does the work of a command. Messages quote logs too, so a button never acts: it opens a page that asks.</summary>
+/// <summary>The page that does the work of a command. A button never acts: it opens a page that asks.</summary>
 internal sealed record CommandButton(string Label, string Path, AccessRole Role = AccessRole.Operator)
 {
-    /// <summary>Null for another program, and for a command that needs a terminal.</summary>
-    public static CommandButton? Of(string command) =>
-        command.Split(' ', StringSplitOptions.RemoveEmptyEntries) is ["masterplan" or "./masterplan", .. var words] ? Of(words) : null;
-
+    /// <summary>Null for a command that needs a terminal.</summary>
     public static CommandButton? Of(string[] words) => words switch
     {
         ["status"] => Page("Clusters", "/"),

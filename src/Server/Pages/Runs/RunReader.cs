@@ -4,6 +4,7 @@ using Masterplan.Operations.Approvals;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Runbooks;
 using Masterplan.Operations.Runs;
+using Masterplan.Operations.Runs.Incidents;
 using Masterplan.Operations.Runs.Reservations;
 using Masterplan.Operations.Steering;
 using Masterplan.Operations.Workflows;
@@ -71,7 +72,7 @@ internal sealed record RunView(NamedRun Run, RunDetail Detail, RunTree Tree, Dat
         {
             var stopping = Detail.Incidents.Where(incident => incident.Resolution is not ("Retried" or "Skipped"));
             var failures = Detail.Run.Status == "failed" ? stopping : Detail.Open;
-            return [.. failures.OrderBy(incident => incident.ExceptionType == typeof(ChildFailedException).FullName)];
+            return [.. failures.OrderBy(incident => incident.IsOf<ChildFailedException>())];
         }
     }
 

@@ -50,7 +50,7 @@ internal sealed class RunVerdicts(DrillReports reports)
         if (report is null || !report.HasPassed && report.Problems().Count == 0)
             return null;
 
-        var subject = isDrill ? "The drill" : "The upgrade trial";
+        var subject = isDrill ? "The restore test" : "The upgrade trial";
         if (cluster is not null)
             subject += $" of {cluster}";
         var title = report.HasPassed ? $"{subject} passed" : $"{subject} did not pass";

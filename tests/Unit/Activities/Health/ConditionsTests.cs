@@ -159,6 +159,21 @@ public sealed class ConditionsTests
     }
 
     [Fact]
+    public void A_node_that_is_too_slow_for_SSH_gets_that_one_finding()
+    {
+        const string Master = "demo-master-3";
+        var exec = new Activities.Health.Traffic.TrafficPath("", Master, "exec", "fails", "`kubectl exec` fails: no answer in time.");
+        var slow = Sound.WithFacts(Master, _ => null) with
+        {
+            Parts = Sound.Parts | SnapshotParts.Usage,
+            ReadyApiServers = Snapshots.Masters("12"),
+            Usage = new([exec, exec with { Kind = "log" }]),
+        };
+
+        slow.Findings().ShouldHaveSingleItem().Key.ShouldBe($"machine/{Master}");
+    }
+
+    [Fact]
     public void An_add_on_that_is_out_of_memory_is_not_left_to_a_bootstrap()
     {
         var dns = new WorkloadPods(Dns, 2, 1, false) { Unready = [new(Worker, " (CrashLoopBackOff)", default, IsOutOfMemory: true)] };

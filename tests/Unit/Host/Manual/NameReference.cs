@@ -18,7 +18,8 @@ internal static class NameReference
 
     public static Markdown Remedies() => Table("`when`", "applies if", ConstantsOf(typeof(Remedy)));
 
-    public static Markdown Incidents() => Table("`cause`", "meaning", ConstantsOf(typeof(Causes)));
+    public static Markdown Incidents() => Table("`cause`", "meaning", Causes.All.Select(cause =>
+        (cause.Code, cause.GetType().GetCustomAttribute<DescriptionAttribute>().ShouldNotBeNull().Description)));
 
     private static IEnumerable<(string Name, string Text)> ConstantsOf(Type type) =>
         from field in type.GetFields(Statics)

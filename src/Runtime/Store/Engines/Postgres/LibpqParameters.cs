@@ -102,7 +102,7 @@ internal sealed class LibpqParameters(Func<string, string?> environment, List<st
 
         // Npgsql would accept a certificate for any name from any public authority.
         if (_settings is { SslMode: SslMode.VerifyCA, RootCertificate: null } && !File.Exists(root))
-            faults.Add("'sslmode=verify-ca' needs the authority's certificate. Name its file in 'sslrootcert'.");
+            faults.Add("'sslmode=verify-ca' needs the CA's certificate. Name its file in 'sslrootcert'.");
     }
 
     private void SetHosts()

@@ -18,7 +18,7 @@ internal static partial class PostgresErrors
         $"It may be a standby. Name the primary server in {Setting}, or let it accept writes again.", MayPass: true);
 
     public static PostgresCause Certificate { get; } = new(StoreFault.Refused, "the server's certificate was rejected",
-        $"Name its authority's file as sslrootcert in {Setting}, and use a host name that the certificate has.");
+        $"Name its CA's file as sslrootcert in {Setting}, and use a host name that the certificate has.");
 
     private static PostgresCause Login { get; } = new(StoreFault.Refused, "the server refused the login",
         $"Check user and password in {Setting} and {Setting}_PASSWORD, and the server's rules for that user.", MayPass: true);

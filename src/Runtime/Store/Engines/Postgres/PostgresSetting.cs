@@ -155,7 +155,7 @@ public static partial class PostgresSetting
     }
 
     /// <summary>
-    /// Without a file in its setting, Npgsql takes that of PGSSLROOTCERT or of the home folder before the system's authorities.
+    /// Without a file in its setting, Npgsql takes that of PGSSLROOTCERT or of the home folder before the system's CAs.
     /// The setting then names the system's own file.
     /// </summary>
     private static void ChooseSystemRoots(NpgsqlConnectionStringBuilder settings, Func<string, string?> environment, List<string> faults)
@@ -175,7 +175,7 @@ public static partial class PostgresSetting
 
         settings.RootCertificate = SystemBundles.Prepend(environment("SSL_CERT_FILE")).FirstOrDefault(File.Exists);
         if (settings.RootCertificate is null)
-            faults.Add("'sslrootcert=system' needs the file of the system's authorities. Name it in SSL_CERT_FILE.");
+            faults.Add("'sslrootcert=system' needs the file of the system's CAs. Name it in SSL_CERT_FILE.");
     }
 
     private static void CheckTls(NpgsqlConnectionStringBuilder settings, List<string> faults)
@@ -185,7 +185,7 @@ public static partial class PostgresSetting
         if (settings is { ChannelBinding: ChannelBinding.Require, SslMode: SslMode.Disable })
             faults.Add("'channel_binding=require' needs TLS. Change 'sslmode', or leave it out.");
         if (settings.SslMode >= SslMode.VerifyCA)
-            CheckFile(settings.RootCertificate, "the authority's certificate (sslrootcert)");
+            CheckFile(settings.RootCertificate, "the CA's certificate (sslrootcert)");
         if (settings.SslMode < SslMode.Require)
             return;
         CheckFile(settings.SslCertificate, "the client certificate (sslcert)");

@@ -6,7 +6,7 @@ using YamlDotNet.Core;
 
 namespace Masterplan.Server.Elsa.Definitions.Files;
 
-/// <summary>The YAML with the canned results of one workflow.</summary>
+/// <summary>The YAML with the mocks of one workflow.</summary>
 internal sealed record ResultsFile(string Name, string Text)
 {
     /// <summary>Returns null and adds to the faults if the file cannot be read.</summary>

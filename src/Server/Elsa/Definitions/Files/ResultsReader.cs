@@ -5,7 +5,7 @@ using Masterplan.Operations.Workflows;
 
 namespace Masterplan.Server.Elsa.Definitions.Files;
 
-/// <summary>Checks a file of canned results against its workflow.</summary>
+/// <summary>Checks a file of mocks against its workflow.</summary>
 internal sealed class ResultsReader(JsonObject workflow, ClusterPlan? cluster)
 {
     private static readonly string[] OfAll = ["step", "cluster", "node", "times", "error"];

@@ -8,7 +8,7 @@ namespace Masterplan.Server.Elsa.Definitions.Files;
 /// <summary>A user's folder of definitions, with its subfolders. Hidden files do not count.</summary>
 internal static class WorkflowFolder
 {
-    /// <summary>Each workflow comes with the canned results beside it.</summary>
+    /// <summary>Each workflow comes with the mocks beside it.</summary>
     public static IReadOnlyList<WorkflowFile> Read(DirectoryInfo folder, string subject)
     {
         var workflows = ReadDefinitions(folder, subject);
@@ -71,7 +71,7 @@ internal static class WorkflowFolder
         return known;
     }
 
-    /// <summary>Deletes a workflow's file, and the canned results beside it.</summary>
+    /// <summary>Deletes a workflow's file, and the mocks beside it.</summary>
     public static void Delete(DirectoryInfo folder, string name)
     {
         var path = Path.Combine(folder.FullName, name);

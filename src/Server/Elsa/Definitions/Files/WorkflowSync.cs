@@ -70,7 +70,7 @@ internal sealed class WorkflowSync(
         }
     }
 
-    /// <summary>A later workflow with the id of a deleted one must not inherit its canned results.</summary>
+    /// <summary>A later workflow with the id of a deleted one must not inherit its mocks.</summary>
     public Task ForgetAsync(string id) => Task.WhenAll(marks.ForgetAsync(id), CannedResults.StoreAsync(store, id, []));
 
     private async Task<WorkflowCalls> CallsAsync(List<ParsedFile> files, CancellationToken token)

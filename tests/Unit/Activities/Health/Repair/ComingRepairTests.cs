@@ -13,6 +13,7 @@ public sealed class ComingRepairTests
     [InlineData("noticed failed", "Otherwise, its automatic repair is due at 01:00 UTC.")]
     [InlineData("noticed limit", "No automatic repair is coming, because repair.perDay is used up.")]
     [InlineData("cordoned", "No automatic repair is coming, because somebody has cordoned it.")]
+    [InlineData("paused", "No automatic repair is coming, because the schedule of repairs is paused or retracted.")]
     [InlineData("noticed running", "")]
     [InlineData("off", "")]
     public void The_finding_of_a_failed_worker_says_whether_a_repair_is_coming(string state, string expected)
@@ -23,7 +24,7 @@ public sealed class ComingRepairTests
         snapshot.FindNode(Worker)!.Spec = new() { Unschedulable = state == "cordoned" };
         var finding = snapshot.Findings().ShouldHaveSingleItem();
 
-        ComingRepair.AddTo(finding, snapshot, RecordOf(state, snapshot)).Advice.ShouldBe($"{finding.Advice} {expected}".TrimEnd());
+        ComingRepair.AddTo(finding, snapshot, RecordOf(state, snapshot), isPaused: state == "paused").Advice.ShouldBe($"{finding.Advice} {expected}".TrimEnd());
     }
 
     private static RepairRecord RecordOf(string state, ClusterSnapshot snapshot)

@@ -79,6 +79,9 @@ public sealed class ProbeScriptTests : IDisposable
 
     [Theory]
     [InlineData("webhook", "socat", Refused, "works")]
+    [InlineData("node-pod-udp", "socat", Refused, "works")]
+    [InlineData("node-pod-udp", "socat", "exit 0", "fails no answer")]
+    [InlineData("node-dns-tcp", "dig", "case \"$*\" in *+tcp*) exit 9 ;; esac; echo 'status: NOERROR ANSWER SECTION'", "fails no answer")]
     [InlineData("service", "socat", Refused, "fails Connection refused")]
     [InlineData("webhook", "socat", "echo 'E connecting to AF=2 10.0.0.2:9: Connection timed out'; exit 1", "fails Connection timed out")]
     [InlineData("webhook", "socat", "exit 124", "not tested")]

@@ -64,8 +64,18 @@ public sealed class TrafficDiagnosisTests
 
     [Fact]
     public void A_node_has_as_many_tests_among_100_workers_as_among_10() =>
-        Targets(TestPlans.Plan("workers: {count: 100}")).TestsOf(Worker).Count()
-            .ShouldBe(Targets(TestPlans.Plan("workers: {count: 10}")).TestsOf(Worker).Count());
+        CountTests(TestPlans.Plan("workers: {count: 100}")).ShouldBe(CountTests(TestPlans.Plan("workers: {count: 10}")));
+
+    [Fact]
+    public void Each_path_of_the_matrix_is_sent_and_its_failure_alone_names_the_node()
+    {
+        foreach (var cell in NetworkMatrix.Cells.Where(cell => cell.Kind is not (PathKinds.DnsServer or PathKinds.Webhook)))
+        {
+            var fault = Faults($"{cell.Kind} worker-2", Sound).ShouldHaveSingleItem(cell.Kind);
+
+            (fault.Part, fault.Node).ShouldBe((cell.Part, "demo-worker-2"), cell.Kind);
+        }
+    }
 
     [Fact]
     public void A_node_without_source_ports_is_the_only_fault() =>
@@ -93,6 +103,8 @@ public sealed class TrafficDiagnosisTests
         reading.UnlessBusy(new("a", "kube-dns", PathKinds.Dns, TrafficPath.Fails, error), "b").IsUnknown.ShouldBe(isUnknown);
     }
 
+    private static int CountTests(ClusterPlan plan) => new NetworkMatrix(plan, Targets(plan)).AllTestsOf(Worker).Count();
+
     private static string Restart(string node, string pod) => $"stop {pod} on {node}";
 
     private static List<Condition> Faults(string failures, NodeNetwork ofWorker)
@@ -100,7 +112,7 @@ public sealed class TrafficDiagnosisTests
         var targets = Targets(Plan);
         var patterns = failures.Split(", ").Select(failure => failure.Split(' ')).ToList();
         var paths =
-            from test in targets.Nodes.SelectMany(targets.TestsOf)
+            from test in targets.Nodes.SelectMany(new NetworkMatrix(Plan, targets) { ProbeService = "10.96.0.9" }.AllTestsOf)
             let fails = patterns.Exists(words => words[0] == test.Kind && words.Skip(1).All($"{test.From} {test.To}".Contains))
             select new TrafficPath(test.From, test.To, test.Kind, fails ? TrafficPath.Fails : TrafficPath.Works);
         var nodes = targets.Nodes.ToDictionary(node => node, node => node == Worker ? ofWorker : Sound);
@@ -114,7 +126,7 @@ public sealed class TrafficDiagnosisTests
 
         static V1Pod PodOn(string node) => new()
         {
-            Metadata = new() { Name = "pod" },
+            Metadata = new() { Name = "pod", NamespaceProperty = "masterplan-probe" },
             Spec = new() { NodeName = node },
             Status = new() { PodIP = "10.244.0.2", Conditions = [new() { Type = "Ready", Status = "True" }] },
         };

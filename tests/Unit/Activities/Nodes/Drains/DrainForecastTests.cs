@@ -12,7 +12,7 @@ namespace Masterplan.Activities.Tests.Nodes.Drains;
 
 public sealed class DrainForecastTests
 {
-    private const string Extra = "moves without a gap: an extra replica starts first.";
+    private const string Extra = "moves without downtime: a surge pod starts first.";
     private const string Privileged = "kubernetes: {podSecurity: {level: privileged}}";
     private const string Single = "is interrupted: it has one replica, and ";
 
@@ -55,8 +55,8 @@ public sealed class DrainForecastTests
     [InlineData("1", "maxUnavailable: 1", Extra)]
     [InlineData("1 2", "minAvailable: 2", Extra)]
     [InlineData("1 1", "", Extra)]
-    [InlineData("1 2", "", "moves without a gap: its replicas run on 2 nodes.")]
-    [InlineData("1 1", "maxUnavailable: 1", "moves without a gap: its budget 'web' keeps a replica ready.")]
+    [InlineData("1 2", "", "moves without downtime: its replicas run on 2 nodes.")]
+    [InlineData("1 1", "maxUnavailable: 1", "moves without downtime: its budget 'web' keeps a replica ready.")]
     [InlineData("1", "maxUnavailable: 0", "blocks the drain: its budget 'web' allows no eviction, also with one more replica.")]
     [InlineData("1 2", "minAvailable: '100%'", "blocks the drain: its budget 'web' allows no eviction, also with one more replica.")]
     [InlineData("1 2", "minAvailable: 3", "blocks the drain: its budget 'web' allows no eviction, also with one more replica.")]
@@ -64,8 +64,8 @@ public sealed class DrainForecastTests
         Forecast(hosts: hosts, budget: budget).ShouldBe(expected);
 
     [Theory]
-    [InlineData("StatefulSet", "", $"{Single}a StatefulSet gets no extra replica.")]
-    [InlineData("StatefulSet", "minAvailable: 1", "blocks the drain: its budget 'web' allows no eviction, and a StatefulSet gets no extra replica.")]
+    [InlineData("StatefulSet", "", $"{Single}a StatefulSet gets no surge pod.")]
+    [InlineData("StatefulSet", "minAvailable: 1", "blocks the drain: its budget 'web' allows no eviction, and a StatefulSet gets no surge pod.")]
     [InlineData("Job", "", "is interrupted: its evicted pods start again from the beginning.")]
     public void Only_deployments_get_an_extra_replica(string owner, string budget, string expected) =>
         Forecast(owner: owner, budget: budget).ShouldBe(expected);
@@ -77,10 +77,10 @@ public sealed class DrainForecastTests
 
     [Theory]
     [InlineData("1 2", "", "{}", "is interrupted: all its running replicas are drained together")]
-    [InlineData("1 2", "", "{containers: [{resources: {limits: {cpu: 600m}}}]}", "moves, perhaps with a gap")]
+    [InlineData("1 2", "", "{containers: [{resources: {limits: {cpu: 600m}}}]}", "moves, perhaps with downtime")]
     [InlineData("1 1", "maxUnavailable: 1", "{nodeSelector: {kubernetes.io/hostname: demo-worker-1}}", "blocks the drain")]
     [InlineData("1 1 2 2", "maxUnavailable: 1", "{containers: [{resources: {requests: {cpu: 500m}}}]}", "blocks the drain")]
-    [InlineData("1 1 2", "maxUnavailable: 1", "{containers: [{resources: {requests: {cpu: 300m}}}]}", "moves without a gap")]
+    [InlineData("1 1 2", "maxUnavailable: 1", "{containers: [{resources: {requests: {cpu: 300m}}}]}", "moves without downtime")]
     [InlineData("1 1 2 2", "maxUnavailable: 1", "{topologySpreadConstraints: [{maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: DoNotSchedule, labelSelector: {}}]}", "blocks the drain")]
     [InlineData("1", "", "{hostPID: true}", "is interrupted: it has no running pod after the run, because Pod Security")]
     public void Each_drain_finds_the_pods_where_the_earlier_ones_left_them(string hosts, string budget, string pod, string expected) =>

@@ -100,7 +100,7 @@ public sealed class DurableActivityTests
 
         var incidents = await host.Instances.IncidentsAsync(run, cancellationToken: Token);
 
-        incidents.ShouldHaveSingleItem().Cause.ShouldBe(Causes.EtcdFull);
+        incidents.ShouldHaveSingleItem().Cause.ShouldBe("etcd-full");
     }
 
     [Fact]

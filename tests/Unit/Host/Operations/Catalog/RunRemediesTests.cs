@@ -1,7 +1,8 @@
-using System.Reflection;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Steps;
+using Masterplan.Host.Commands;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Runs.Incidents;
 using Masterplan.Runtime.Authoring.State;
@@ -10,68 +11,112 @@ namespace Masterplan.Host.Tests.Operations.Catalog;
 
 public sealed class RunRemediesTests
 {
+    private static readonly string[] OnlyShowing = ["status", "doctor", "logs", "ssh", "support-bundle", "artifacts", "runs"];
+
+    /// <summary>Each cause, on a master and on a worker.</summary>
+    private static IEnumerable<Incident> All =>
+        from cause in Causes.All
+        from node in (string[])["demo-master-1", "demo-worker-1"]
+        select IncidentOf(cause.Detail is null ? cause.Code : $"{cause.Code}:Some") with { Subject = node };
+
+    [Fact]
+    public void Each_cause_has_its_own_code_and_is_read_as_it_was_written()
+    {
+        Causes.All.Select(cause => cause.Code).ShouldBeUnique();
+        Causes.All.ShouldAllBe(cause => Causes.Read(Causes.Write(cause), "") == cause);
+        Causes.Read("run-input:a:b", "demo").ShouldBe(new Cause.WrongRunInput("a:b"));
+        Causes.Read("of-a-newer-release", "demo").ShouldBe(new Cause.Other());
+    }
+
+    [Fact]
+    public void The_data_has_the_commands_of_the_text_and_each_of_them_parses()
+    {
+        var root = RootCommandFactory.Create();
+        foreach (var incident in All)
+        {
+            var text = RunRemedies.Of([incident], "demo");
+            var commands = RunRemedies.DataOf(incident, "demo", "r").SelectMany(remedy => remedy.Commands).ToList();
+            var acting = text.Hints.Where(hint => !OnlyShowing.Contains(hint.Arguments[0]) && !hint.Arguments.Contains("--check"));
+
+            $"{text}".ShouldEndWith(".", customMessage: incident.Cause);
+            acting.Select(hint => hint.Line).ShouldBeSubsetOf(commands.Select(command => new Hint(command).Line), incident.Cause);
+            commands[^1].ShouldBe(["runs", "retry", "r"]);
+            commands.Concat(text.Hints.Select(hint => hint.Arguments)).SelectMany(command => root.Parse(command).Errors).ShouldBeEmpty();
+        }
+    }
+
     [Fact]
     public void No_remedy_is_refused_because_of_the_run_that_it_should_help()
     {
-        var fields = typeof(Advice).GetFields(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic).Select(field => field.GetValue(null)).ToList();
-        var advice = fields.OfType<Advice>().Concat(fields.OfType<Dictionary<string, Advice>>().SelectMany(table => table.Values));
-        var remedies = advice.SelectMany(one => one.Ways).Where(way => way.Commands.Count > 0).DistinctBy(TextOf).ToList();
-
         var refused =
-            from remedy in remedies
+            from incident in All
             from suspended in Operation.Ids
-            where IsRefused(RunRemedies.AfterCancel(remedy, suspended, "RUN"), suspended)
+            from remedy in RunRemedies.DataOf(incident with { RootWorkflow = suspended }, "demo", "r")
+            where IsRefused(remedy, suspended)
             select $"{TextOf(remedy)} beside {suspended}";
 
-        remedies.Count.ShouldBeGreaterThan(10);
         refused.ShouldBeEmpty();
     }
 
     [Theory]
-    [InlineData("cluster-upgrade", false)]
-    [InlineData("master-replace", true)]
-    public void The_text_names_a_cancel_only_if_the_run_is_in_the_way(string suspended, bool isInTheWay)
+    [InlineData("cluster-upgrade", "run `masterplan master-replace demo demo-master-2`.")]
+    [InlineData("master-replace", "run `masterplan runs cancel r`, then `masterplan master-replace demo demo-master-2`.")]
+    public void The_text_names_a_cancel_only_if_the_run_is_in_the_way(string suspended, string advice)
     {
-        var incident = IncidentOf("Masterplan.WaitForEtcdQuorum", "NotInTimeException") with { RootWorkflow = suspended };
+        var incident = IncidentOf("machine-deleted") with { Subject = "demo-master-2", RootWorkflow = suspended };
 
-        RunRemedies.Of(incident, "demo").EndsWith("Cancel this run before you use `master-replace`.").ShouldBe(isInTheWay);
+        $"{RunRemedies.Of([incident], "demo")}".ShouldStartWith($"To replace the master, {advice}");
     }
 
     [Theory]
-    [InlineData("cluster-apply", "`masterplan apply`", "bootstrap")]
+    [InlineData("cluster-apply", "`masterplan apply demo --spec FILE`", "bootstrap")]
     [InlineData("cluster-bootstrap", "`masterplan bootstrap demo --spec FILE`", "apply")]
     public void A_wrong_spec_is_corrected_with_the_command_that_has_started_the_run(string root, string advised, string other)
     {
-        var incident = IncidentOf("Masterplan.ApplySettings", "ConfigurationException") with { RootWorkflow = root };
+        var incident = IncidentOf("wrong-configuration") with { RootWorkflow = root };
 
-        RunRemedies.Of(incident, "demo").ShouldContain(advised);
-        RunRemedies.Of(incident, "demo").ShouldNotContain(other);
+        $"{RunRemedies.Of([incident], "demo")}".ShouldContain(advised);
+        $"{RunRemedies.Of([incident], "demo")}".ShouldNotContain(other);
         RunRemedies.DataOf(incident, "demo", "r").Select(TextOf).ShouldAllBe(commands => !commands.Contains(other));
     }
 
     [Theory]
-    [InlineData("UnhandledOutcomeException")]
-    [InlineData("RunbookException")]
-    [InlineData("GateException")]
-    [InlineData("HookException")]
-    [InlineData("WorkloadException")]
-    [InlineData("UnfitImageException")]
-    public void The_text_offers_no_skip_that_would_be_refused(string fault)
-    {
-        var incident = IncidentOf("Masterplan.RunCommand", fault);
+    [InlineData("cluster-upgrade", true)]
+    [InlineData("os-maintenance", false)]
+    public void Only_an_upgrade_is_offered_a_rollback(string root, bool isOffered) =>
+        $"{RunRemedies.Of([IncidentOf("gate-fails") with { RootWorkflow = root }], "demo")}".Contains("rollback").ShouldBe(isOffered);
 
-        RunRemedies.Of(incident, "demo").ShouldContain("skip");
-        RunRemedies.Of(incident with { SkipRefusal = "No." }, "demo").ShouldNotContain("skip");
+    [Theory]
+    [InlineData("step-fails")]
+    [InlineData("gate-fails")]
+    [InlineData("hook-fails")]
+    [InlineData("workload-at-risk")]
+    [InlineData("unfit-image")]
+    public void The_text_offers_no_skip_that_would_be_refused(string cause)
+    {
+        $"{RunRemedies.Of([IncidentOf(cause)], "demo")}".ShouldContain("skip");
+        $"{RunRemedies.Of([IncidentOf(cause) with { SkipRefusal = "No." }], "demo")}".ShouldNotContain("skip");
     }
 
-    private static Incident IncidentOf(string step, string fault) => new("i", "r", "r", "e", "s", "s", step, "Step", "It failed.", fault, null, default);
+    [Theory]
+    [InlineData(null, "Masterplan.Activities.Nodes.NodeException", "Its address is unknown: its instance was not launched.", "not-launched")]
+    [InlineData(null, "Masterplan.Activities.Steps.NotInTimeException", "it is full (NOSPACE)", "etcd-full")]
+    [InlineData("other", "Masterplan.Activities.Gates.GateException", "", "gate-fails")]
+    [InlineData("other", "Some.Later.Namespace.GateException", "", "gate-fails")]
+    [InlineData("master-away", "Masterplan.Activities.Steps.NotInTimeException", "", "master-away")]
+    [InlineData("step-input:Node", "Masterplan.Activities.Steps.ConfigurationException", "", "step-input")]
+    [InlineData("spec:", "Masterplan.Activities.Steps.ConfigurationException", "", "spec")]
+    public void An_incident_of_an_earlier_release_has_its_cause(string? stored, string fault, string message, string cause) =>
+        (IncidentOf(stored) with { ExceptionType = fault, Message = message }).ReadCause().Code.ShouldBe(cause);
+
+    private static Incident IncidentOf(string? cause) => new("i", "r", "r", "e", "s", "s", "", "Step", "It failed.", "", null, default) { Cause = cause };
 
     private static string TextOf(Remedy remedy) => string.Join("; ", remedy.Commands.Select(command => string.Join(' ', command)));
 
     private static bool IsRefused(Remedy remedy, string suspended)
     {
         var beside = remedy.Commands.TakeWhile(command => command is not ["runs", "cancel", ..]);
-        var situation = new Situation([ClusterWorkflows.RunOf("RUN", suspended, RunPace.Halted, [])]);
+        var situation = new Situation([ClusterWorkflows.RunOf("r", suspended, RunPace.Halted, [])]);
         return beside
             .Where(command => !command.Contains("--unlock") && !command.Contains("--fetch"))
             .SelectMany(command => Operation.All.Where(operation => operation.Command == command[0]).Take(1))

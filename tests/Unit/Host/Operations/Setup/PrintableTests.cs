@@ -43,7 +43,7 @@ public sealed class PrintableTests
     private static string Written(string line, bool isVerbatim)
     {
         using var console = new StringWriter();
-        using var writer = new HintWriter(console, () => !isVerbatim);
+        using var writer = new TerminalWriter(console, () => !isVerbatim);
         writer.WriteLine(line);
         return console.ToString();
     }

@@ -82,7 +82,7 @@ public sealed partial class BuiltClusterPagesTests(BuiltCluster built) : IClassF
 
         text.ShouldMatch("succeeded by Operator Before the move .* Bootstrap cluster succeeded by Operator 1 master, 1 worker");
         (await Server.PageAsync(backup)).Text().ShouldContain("Copy to bucket skipped");
-        (await Server.PageAsync(drill)).Text().ShouldMatch("The drill of demo passed Backup .* is proven.* Workflow version");
+        (await Server.PageAsync(drill)).Text().ShouldMatch("The restore test of demo passed Backup .* is proven.* Workflow version");
     }
 
     /// <summary>A restore is not offered while another test's run is active.</summary>

@@ -25,7 +25,7 @@ public sealed class LivePageTests : IAsyncLifetime
 
     [Fact]
     public async Task An_empty_installation_says_what_to_do_first() =>
-        (await GetAsync("/")).ShouldContain("./masterplan bootstrap demo");
+        (await GetAsync("/")).ShouldContain("masterplan bootstrap demo");
 
     [Fact]
     public async Task A_page_is_sent_again_when_its_run_changes()

@@ -16,20 +16,21 @@ public sealed class ValueOriginTests
     ];
 
     [Theory]
-    [InlineData("Node 'demo-worker-1'", "", "It does not exist.", "run-input:Worker", "runs retry --input Worker=VALUE")]
-    [InlineData("The step", "", "The required input 'Node' is empty.", "run-input:Worker", "runs retry --input Worker=VALUE")]
-    [InlineData("The upgrade", "", "v1.3 is too old.", "step-input:Version", "runs retry --latest")]
-    [InlineData("The spec of cluster 'demo'", "workers.count", "It is too high.", "earlier-step:Workers", "runs retry --latest")]
-    [InlineData("Node 'demo-worker-1'", "etcd.version", "It does not fit v1.3.", "spec:", "runs cancel")]
-    [InlineData("Cluster 'demo'", "", "1 node, demo-worker-12, has v1.37.1.", "unknown:", "runs retry")]
-    public void The_origin_is_found_by_the_path_or_the_value_of_a_fault(string subject, string path, string message, string origin, string next)
+    [InlineData("", "worker-1", null, "run-input:Worker", "runs retry r --input Worker=VALUE")]
+    [InlineData("", null, "Node", "run-input:Worker", "runs retry r --input Worker=VALUE")]
+    [InlineData("", "v1.3", null, "step-input:Version", "runs retry r --latest")]
+    [InlineData("workers.count", null, null, "earlier-step:Workers", "runs retry r --latest")]
+    [InlineData("etcd.version", null, null, "spec", "runs cancel r")]
+    [InlineData("", null, null, "unknown", "runs retry r")]
+    public void The_origin_is_found_by_the_path_the_value_or_the_input_of_a_fault(string path, string? value, string? input, string origin, string next)
     {
-        var found = $"{ValueOrigin.Of(Inputs, new ConfigurationException(subject, path, message), name => name == "Worker" ? "worker-1" : "demo")}";
+        var fault = new ConfigurationException("Node 'worker-1'", path, "It does not fit v1.3.") { Value = value, Input = input };
+
+        var found = Causes.Write(ValueOrigin.Of(Inputs, fault, name => name == "Worker" ? "worker-1" : "demo"));
 
         found.ShouldBe(origin);
-        var incident = new Incident("", "run", "run", "", "", "", "", "", message, nameof(ConfigurationException), null, default) { Cause = found };
-        IncidentRemedy.Closing(incident).ShouldEndWith(next);
-        IncidentRemedy.Of(incident, "demo").Contains("spec").ShouldBe(origin == "spec:");
-        IncidentRemedy.CauseOf(incident).ShouldBe(Causes.Other);
+        var incident = new Incident("", "r", "r", "", "", "", "", "", fault.Message, nameof(ConfigurationException), null, default) { Cause = found };
+        IncidentRemedy.Closing([incident], "r", hint => hint.Line).ShouldEndWith(next);
+        $"{IncidentRemedy.Of(incident, "demo", "r").Text}".Contains("spec").ShouldBe(origin == "spec");
     }
 }

@@ -51,8 +51,8 @@ public sealed class DrawingWarningsTests(SharedServer shared) : IClassFixture<Sh
     public void Step_that_cannot_work_is_named(string lines, string? warning) => Check(lines, warning);
 
     [Theory]
-    [InlineData("ask>decision decision>log", "A later step reads the verdict of 'ask', but no decision tests it. The run stops")]
-    [InlineData("ask>log log>approved", "The step 'log' runs before a decision tests the verdict of 'ask'. The run continues")]
+    [InlineData("ask>decision decision>log", "A later step reads the outcome of 'ask', but no decision tests it. The run stops")]
+    [InlineData("ask>log log>approved", "The step 'log' runs before a decision tests the outcome of 'ask'. The run continues")]
     [InlineData("ask>decision decision>approved approved:True>log", null)]
     [InlineData("send>status", "The step 'send' takes 'Done' also after '404' or '500' or 'Unmatched status code'")]
     public void Verdict_needs_a_decision_before_further_work(string lines, string? warning) => Check(lines, warning);

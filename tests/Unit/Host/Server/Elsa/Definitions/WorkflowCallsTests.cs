@@ -74,7 +74,7 @@ public sealed class WorkflowCallsTests
         var answer = JsonNode.Parse(await SendAsync(server, "POST workflow-definitions", $"{save}", HttpStatusCode.OK))!;
 
         $"{answer["stops"]![0]}".ShouldBe("The run stops if the step 'Ask' ends with 'Rejected' or 'Expired'.");
-        WarningOf(answer).ShouldContain("stores its verdict in 'Decision', which no decision tests");
+        WarningOf(answer).ShouldContain("stores its outcome in 'Decision', which no decision tests");
     }
 
     private static string WarningOf(JsonNode answer) => $"{answer["warnings"]!.AsArray().ShouldHaveSingleItem()}";

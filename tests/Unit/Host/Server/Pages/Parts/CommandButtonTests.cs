@@ -17,7 +17,7 @@ public sealed class CommandButtonTests
     [InlineData("logs demo demo-worker-1 UNIT", "/clusters/demo/nodes/demo-worker-1/logs")]
     [InlineData("runs cancel 5f1c", "/runs/5f1c#actions")]
     public void A_command_leads_to_its_form_with_its_values(string command, string path) =>
-        CommandButton.Of($"masterplan {command}").ShouldNotBeNull().Path.ShouldBe(path);
+        CommandButton.Of(command.Split(' ')).ShouldNotBeNull().Path.ShouldBe(path);
 
     [Theory]
     [InlineData("masterplan bootstrap demo --start-empty")]
@@ -25,6 +25,5 @@ public sealed class CommandButtonTests
     [InlineData("masterplan upgrade demo --to")]
     [InlineData("masterplan compact NAME")]
     [InlineData("masterplan ssh demo NODE")]
-    [InlineData("kubectl describe pod")]
-    public void A_command_that_no_form_equals_stays_a_command(string command) => CommandButton.Of(command).ShouldBeNull();
+    public void A_command_that_no_form_equals_stays_a_command(string command) => CommandButton.Of(command.Split(' ')[1..]).ShouldBeNull();
 }

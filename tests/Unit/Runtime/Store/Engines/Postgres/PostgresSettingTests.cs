@@ -78,7 +78,7 @@ public sealed class PostgresSettingTests
     [InlineData("postgres://u:100%@db/d", "encodes no character")]
     [InlineData("postgres://u:%ff@db/d", "encodes no character")]
     [InlineData("postgres://[::1/d", "brackets")]
-    [InlineData("postgres://db?sslmode=verify-ca", "needs the authority's certificate")]
+    [InlineData("postgres://db?sslmode=verify-ca", "needs the CA's certificate")]
     [InlineData("postgres://db?sslmode=require&sslrootcert=system", "needs 'sslmode=verify-full'")]
     [InlineData("postgres://db?sslmode=verify-full&sslrootcert=/nowhere/ca.pem", "was not found")]
     [InlineData("postgres://db?sslcrl=/list", "cannot do what 'sslcrl' demands")]

@@ -1,12 +1,11 @@
 using Masterplan.Host.Commands.Help;
 using Masterplan.Operations.Setup;
 
-
 namespace Masterplan.Host.Commands;
 
-/// <summary>Rewrites the hints and escapes the control characters in each line that is written with <c>WriteLine</c>. Text that is written
+/// <summary>Escapes the control characters in each line that is written with <c>WriteLine</c>. Text that is written
 /// with <c>Write</c> passes unchanged: tables, the log, and the pieces of coloured lines. Those use <see cref="Printable"/>.</summary>
-internal sealed class HintWriter(TextWriter console, Func<bool> mayRewrite, bool isTerminal = false) : TextWriter
+internal sealed class TerminalWriter(TextWriter console, Func<bool> isMessage, bool isTerminal = false) : TextWriter
 {
     /// <summary>The output of these commands is a file's content.</summary>
     private static readonly string[] PrintingFiles = ["kubeconfig", "ssh-key", "spec", "completion", "logs", "help"];
@@ -18,18 +17,16 @@ internal sealed class HintWriter(TextWriter console, Func<bool> mayRewrite, bool
         var call = new Lazy<ParseResult>(() => root.Parse(args));
         root.HelpName = CalledName.Current.ToString();
         Hints.Current = new CommandHints(CalledName.Current, call);
-        Console.SetOut(new HintWriter(Console.Out, () => !IsVerbatim(call.Value), !Console.IsOutputRedirected));
-        Console.SetError(new HintWriter(Console.Error, () => true, !Console.IsErrorRedirected));
+        Console.SetOut(new TerminalWriter(Console.Out, () => !IsVerbatim(call.Value), !Console.IsOutputRedirected));
+        Console.SetError(new TerminalWriter(Console.Error, () => true, !Console.IsErrorRedirected));
     }
 
     public override void WriteLine(string? value)
     {
         var text = value ?? "";
-        if (Hints.MayBeIn(text) && mayRewrite())
-            text = Hints.Apply(text);
         if (!Printable.IsPlain(text))
-            text = mayRewrite() ? Printable.Message(text) : Printable.File(text);
-        console.WriteLine(isTerminal && mayRewrite() ? WordWrap.Apply(text, Console.WindowWidth) : text);
+            text = isMessage() ? Printable.Message(text) : Printable.File(text);
+        console.WriteLine(isTerminal && isMessage() ? WordWrap.Apply(text, Console.WindowWidth) : text);
     }
 
     public override void Write(char value) => console.Write(value);
@@ -40,7 +37,6 @@ internal sealed class HintWriter(TextWriter console, Func<bool> mayRewrite, bool
 
     public override void Flush() => console.Flush();
 
-    /// <summary>The help has the right name already, and loading the pattern would make it a twentieth slower.</summary>
     private static bool IsVerbatim(ParseResult call) => call.Action is HelpPages
         || call.GetResult(CommonOptions.Json) is { Implicit: false }
         || PrintingFiles.Contains(call.CommandResult.Command.Name);
