@@ -354,8 +354,8 @@ backup:
   # The address of the bucket's server, as in https://s3.example.org. Empty: Exoscale's object storage in the cluster's
   # zone.
   endpoint: ""
-  # The claims that get a snapshot with each full backup. The first matching entry applies. The default is all claims,
-  # if the cluster has addOns.volumes.
+  # The PVCs that get a snapshot with each full backup. The first matching entry applies. The default is all PVCs, if
+  # the cluster has addOns.volumes.
   volumes: [{namespace: '*'}]
 
 # The container images of nodes and add-ons. A cluster keeps its images until you name others or adopt newer defaults.

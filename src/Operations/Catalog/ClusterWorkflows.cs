@@ -40,6 +40,9 @@ internal static class ClusterWorkflows
 
     public static bool Does(this WorkflowInstance run, Duties any) => Does(run.DefinitionId, any);
 
+    /// <summary>Whether the workflow's schedule looks for failed nodes, and starts their repairs.</summary>
+    public static bool StartsRepairs(string workflow) => workflow == WorkflowIds.RepairCheck;
+
     /// <summary>Such a run explains no outage, and the steps of other runs need not know of it.</summary>
     public static bool OnlyWatches(string workflow) => FootprintOf(workflow).Reach == Reach.Watching;
 

@@ -27,8 +27,12 @@ internal static class RunRemedies
 
     private static Advice AdviceOf(Incident incident, string? cluster, string run)
     {
-        var advice = IncidentRemedy.Of(incident, cluster, run);
-        return advice with { Ways = [.. advice.Ways.Select(AfterCancel)] };
+        var advice = IncidentRemedy.Of(incident, cluster, run, ClusterWorkflows.FootprintOf(incident.RootWorkflow ?? ""));
+        List<Way> ways = [.. advice.Ways.Select(AfterCancel)];
+        if (incident.RootWorkflow == WorkflowIds.Selftest)
+            ways.Add(new Way.Note("The self-test's cluster still costs money. After the retry, repeat its command for the teardown."));
+
+        return advice with { Ways = ways };
 
         // A cancelled run cannot be retried, so the commands after the first one are left out.
         Way AfterCancel(Way way)

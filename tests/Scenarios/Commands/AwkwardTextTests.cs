@@ -58,7 +58,7 @@ public sealed class AwkwardTextTests
 
         using var running = stage.Type("", Run);
         await stage.UntilAsync(async () => (await stage.RunPlainAsync("approvals")).Output.Contains(subject, StringComparison.Ordinal));
-        var approval = (await stage.RunAsync("approvals")).Summary.Json[0];
+        var approval = (await stage.RunAsync("approvals")).Summary.Json;
         var (id, run) = ($"{approval.GetProperty("id")}", $"{approval.GetProperty("run")}");
         var asked = (await stage.RunPlainAsync("approvals", "show", id)).Output;
         var status = (await stage.RunPlainAsync("status", "demo")).Output;

@@ -1,4 +1,3 @@
-using Masterplan.Activities.Steps;
 using Masterplan.Operations.Runs.Incidents;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Runtime.Authoring.State;

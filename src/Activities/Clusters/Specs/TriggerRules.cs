@@ -15,7 +15,7 @@ internal static partial class TriggerRules
     [
         "add-on", "api", "api-endpoints", "api-service", "authorities", "check", "clock", "cloud", "cni", "csi-node",
         "disk", "etcd", "files", "ingress-conflict", "keys", "kubernetes", "machine", "node", "objects", "pod", "pressure",
-        "quorum", "reboot", "ssh", "surplus", "sysctl", "traffic", "unbuilt", "unit", "unreplaced", "usage",
+        "quorum", "reboot", "ssh", "surplus", "sysctl", "traffic", "unbuilt", "unit", "unreplaced", "unserved", "usage",
         "version", "vitals", "volume-claim", "webhook", "wireguard",
     ];
 

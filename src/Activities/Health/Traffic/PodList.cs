@@ -47,11 +47,12 @@ internal static class PodList
             from container in Items(spec, "containers")
             from port in Items(container, "ports")
             let number = Child(port, "hostPort")
+            let inner = Child(port, "containerPort")
             where number.ValueKind == JsonValueKind.Number
             select new V1ContainerPort
             {
                 HostPort = number.GetInt32(),
-                ContainerPort = Child(port, "containerPort").GetInt32(),
+                ContainerPort = inner.ValueKind == JsonValueKind.Number ? inner.GetInt32() : 0,
                 HostIP = Text(port, "hostIP"),
                 Protocol = Text(port, "protocol"),
             };

@@ -39,7 +39,7 @@ internal sealed class PodSample(TrafficTargets targets, NetworkPolicies policies
             var queries = Spread(servers, ServersPerNode, turn + index).Select(server => TestOf(PathKinds.EachDns, node, server));
             tests.AddRange(queries.Where(IsAllowed));
             tests.AddRange(Spread([.. unready[node]], MostExamined, turn).Select(FromOwnNode));
-            var sample = Spread([.. readyOn[node]], 1, turn).Concat(Spread(ready, PodsPerNode, turn + index)).Distinct().Take(PodsPerNode);
+            var sample = Spread(ready, PodsPerNode, turn + index).Union(Spread([.. readyOn[node]], 1, turn));
             var pings = sample.Select(pod => TestOf(PathKinds.RealPod, node, pod));
             tests.AddRange(pings.Select(ping => IsAllowed(ping) ? ping : FromOwnNode(TargetOf(ping))));
         }

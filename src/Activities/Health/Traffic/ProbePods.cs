@@ -2,6 +2,7 @@ using k8s.Models;
 using Masterplan.Activities.AddOns;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Kubernetes.Admission;
 using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
 using Masterplan.Activities.Workloads;
@@ -172,7 +173,7 @@ internal static class ProbePods
         catch (KubernetesException refusal)
         {
             var reason = refusal.Answer?.Text ?? refusal.Message;
-            if (Usage.Refusals.BrokenPolicyIn(reason) is not null)
+            if (Refusals.BrokenPolicyIn(reason) is not null)
                 return path.Failed(reason);
             if (!refusal.IsTransient)
                 return path.Skipped(reason);

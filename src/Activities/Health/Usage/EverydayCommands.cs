@@ -3,6 +3,7 @@ using k8s.Models;
 using Masterplan.Activities.AddOns;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Admission;
 
 namespace Masterplan.Activities.Health.Usage;
 

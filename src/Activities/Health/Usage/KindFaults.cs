@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Health.Traffic;
+using Masterplan.Activities.Kubernetes.Admission;
 
 namespace Masterplan.Activities.Health.Usage;
 

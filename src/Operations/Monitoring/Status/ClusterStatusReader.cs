@@ -96,7 +96,7 @@ internal sealed class ClusterStatusReader(
 
         var repairs = await services.GetRequiredService<RepairRecords>().ReadAsync(snapshot.Cluster, cancellationToken);
         var schedules = await services.GetRequiredService<IScheduleControl>().ListAsync(cancellationToken);
-        var isPaused = !schedules.Any(schedule => schedule is { DefinitionId: WorkflowIds.RepairCheck, PausedAt: null });
+        var isPaused = !schedules.Any(schedule => ClusterWorkflows.StartsRepairs(schedule.DefinitionId) && schedule.PausedAt is null);
         return conditions.Select(condition => ComingRepair.AddTo(condition, snapshot, repairs, isPaused));
     }
 

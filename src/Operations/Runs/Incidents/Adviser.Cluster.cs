@@ -1,5 +1,6 @@
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Steps;
 using static Masterplan.Operations.Runs.Incidents.Way;
 
@@ -17,8 +18,7 @@ internal sealed partial class Adviser
     private Run RollBack(string lead) => new(Remedy.VersionIsUnwanted, lead, new Hint("rollback", _name));
 
     /// <summary>Only a run that changes the version has one to take back.</summary>
-    private Way[] OrRollBack() =>
-        incident.RootWorkflow is WorkflowIds.Upgrade or WorkflowIds.Apply ? [RollBack("To take the upgrade back,")] : [];
+    private Way[] OrRollBack() => root.Does(Duties.ChangeVersion | Duties.ApplySpec) ? [RollBack("To take the upgrade back,")] : [];
 
     private static Advice NotDrained() => new(
         RelaxBudget,
@@ -34,7 +34,7 @@ internal sealed partial class Adviser
     private Advice GateFails()
     {
         var repair = new Work(Remedy.UnitFailed, "Repair what the message names.");
-        var hasNewSpec = incident.RootWorkflow is WorkflowIds.Apply or WorkflowIds.Bootstrap;
+        var hasNewSpec = root.Does(Duties.ApplySpec | Duties.ConfigureCluster);
         Way[] undo = hasNewSpec ? [new Note("To undo a spec, apply the old one.")] : [];
         return new([repair, RepairWebhook, .. OrRollBack(), .. undo]) { SkipText = "To accept the problem, skip this step." };
     }

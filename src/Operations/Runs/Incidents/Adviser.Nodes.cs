@@ -1,4 +1,5 @@
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Records;
 using Masterplan.Activities.Steps;
 using static Masterplan.Operations.Runs.Incidents.Way;
 
@@ -24,7 +25,7 @@ internal sealed partial class Adviser
 
     private Note LogIn(string? node) => new($"{new Hint("ssh", _name, NodeOr(node))} logs in to the node.");
 
-    private Run Replace(string lead, string master) => new(Remedy.MasterLost, lead, new Hint("master-replace", _name, master), Retry);
+    private Run Replace(string lead, string master) => new(Remedy.MasterLost, lead, new Hint(WorkflowIds.MasterReplace, _name, master), Retry);
 
     private Run Recover(string lead) => new(Remedy.MostMastersLost, lead, new Hint("recover", _name));
 

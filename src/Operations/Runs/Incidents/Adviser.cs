@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Steps;
 using Masterplan.Runtime.Authoring.State;
 using static Masterplan.Operations.Runs.Incidents.Way;
@@ -9,7 +9,8 @@ using static Masterplan.Operations.Runs.Incidents.Way;
 namespace Masterplan.Operations.Runs.Incidents;
 
 /// <summary>Chooses the advice for the cause of one incident. Words in capitals are the person's to fill.</summary>
-internal sealed partial class Adviser(Incident incident, string? cluster, string run)
+/// <remarks>The footprint is that of the outermost run, which says how the work was started.</remarks>
+internal sealed partial class Adviser(Incident incident, string? cluster, string run, Footprint root)
 {
     private const string SkipContinues = "A skip continues without the step.";
 
@@ -91,7 +92,7 @@ internal sealed partial class Adviser(Incident incident, string? cluster, string
     /// <summary>A bootstrap is corrected by a bootstrap, and another apply replaces a suspended one.</summary>
     private Run CorrectSpec(string lead)
     {
-        var command = incident.RootWorkflow == WorkflowIds.Bootstrap ? "bootstrap" : "apply";
+        var command = root.Does(Duties.ConfigureCluster) && !root.Does(Duties.ApplySpec) ? "bootstrap" : "apply";
         var repeat = new Hint(command, _name, "--spec", "FILE");
         return new(Remedy.SpecIsWrong, lead, Cancel, repeat);
     }

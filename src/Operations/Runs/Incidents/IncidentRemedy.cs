@@ -1,5 +1,5 @@
 using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Reservations;
 using Masterplan.Activities.Steps;
 using Masterplan.Runtime.Authoring.State;
 
@@ -8,10 +8,10 @@ namespace Masterplan.Operations.Runs.Incidents;
 /// <summary>What to do before a retry, and the command that continues or ends the run.</summary>
 internal static class IncidentRemedy
 {
-    public static Advice Of(Incident incident, string? cluster, string run)
+    public static Advice Of(Incident incident, string? cluster, string run, Footprint? root = null)
     {
         var cause = incident.ReadCause();
-        var advice = new Adviser(incident, cluster, run).For(cause);
+        var advice = new Adviser(incident, cluster, run, root ?? Footprint.Undeclared).For(cause);
         if (incident.NewerVersion is { } version && !advice.EndsRun)
             advice = WithLatest(advice, version, run, isOfWorkflow: advice.NeedsCorrection || cause is Cause.StepFails);
 
@@ -20,8 +20,6 @@ internal static class IncidentRemedy
             ways.Add(new Way.Note(advice.SkipText));
         if (incident.IsInCleanUp)
             ways.Add(new Way.Note("The step belongs to a clean-up, so a cancel needs --force."));
-        if (incident.RootWorkflow == WorkflowIds.Selftest)
-            ways.Add(new Way.Note("The self-test's cluster still costs money. After the retry, repeat its command for the teardown."));
 
         ways.Add(new Way.Run(Remedy.Always, Lead: null, RetryWith([], run)));
         return advice with { Ways = ways };

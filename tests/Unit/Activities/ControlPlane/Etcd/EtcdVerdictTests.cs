@@ -49,7 +49,7 @@ public sealed class EtcdVerdictTests
     {
         var health = EtcdVerdict.Judge(Observe("one two three") with { Alarms = ["memberID:1 alarm:NOSPACE ", "memberID:2 alarm:NOSPACE "] }, 3);
         (health.HasQuorum, health.AllHealthy).ShouldBe((false, false));
-        health.Summary.ShouldBe("3 of 3 members are healthy; it is full (NOSPACE), and refuses changes until you run `masterplan compact NAME`");
+        health.Summary.ShouldBe("3 of 3 members are healthy; it is full (NOSPACE), and refuses changes until it is compacted");
     }
 
     [Fact]

@@ -41,7 +41,8 @@ public sealed class PodSampleTests
 
         var pings = Enumerable.Range(0, 3).Select(n => sample.Choose(pods, 100 * n).FindAll(test => test.Kind == PathKinds.RealPod)).ToList();
 
-        pings[0].CountBy(test => test.From).ShouldAllBe(ofNode => ofNode.Value == PodSample.PodsPerNode);
+        pings[0].CountBy(test => test.From).ShouldAllBe(ofNode => ofNode.Value == PodSample.PodsPerNode || ofNode.Value == PodSample.PodsPerNode + 1);
+        pings[0].Where(test => test.From == test.To).DistinctBy(test => test.From).Count().ShouldBe(plan.Workers.Count);
         pings.SelectMany(tests => tests).DistinctBy(test => test.Address).Count().ShouldBe(pods.Count);
     }
 

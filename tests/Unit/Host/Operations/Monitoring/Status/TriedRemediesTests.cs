@@ -1,5 +1,6 @@
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Steps;
 using Masterplan.Operations.Monitoring.Status;
 
 namespace Masterplan.Host.Tests.Operations.Monitoring.Status;
@@ -11,7 +12,7 @@ public sealed class TriedRemediesTests
     private static readonly DateTimeOffset Noon = new(2027, 1, 4, 12, 0, 0, TimeSpan.Zero);
 
     private static readonly Condition Finding = new Condition("key", "part").Fails("Title", "Cause.").Advise(
-        $"Read the log. Run `masterplan {Restart} new`. If that does not help, try `masterplan bootstrap demo`.",
+        $"{Hint.Of("logs demo w1")} shows why. Run {Hint.Of($"{Restart} new")}. If that does not help, try {Hint.Of("bootstrap demo")}.",
         Remedy.Run(Remedy.Always, $"{Restart} new"),
         Remedy.Run(Remedy.StillFails, "bootstrap demo"));
 
@@ -38,6 +39,6 @@ public sealed class TriedRemediesTests
     [Fact]
     public void The_advice_names_the_attempt_and_keeps_the_rest() =>
         TriedRemedies.Withdraw(Finding, Sighting, [new($"{Restart} old", Noon, Noon)], Noon.AddMinutes(1)).Advice.ShouldBe(
-            $"`masterplan {Restart} old` ran at 12:00 UTC, and has not helped so far. Read the log. "
+            $"`masterplan {Restart} old` ran at 12:00 UTC, and has not helped so far. `masterplan logs demo w1` shows more. "
             + "If the fault stays, try `masterplan bootstrap demo`.");
 }

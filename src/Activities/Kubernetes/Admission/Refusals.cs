@@ -1,8 +1,7 @@
 using System.Net;
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Kubernetes;
 
-namespace Masterplan.Activities.Health.Usage;
+namespace Masterplan.Activities.Kubernetes.Admission;
 
 /// <summary>Separates the decision of a policy from an error of the cluster. Both have the same status, so only the words differ.</summary>
 internal static partial class Refusals

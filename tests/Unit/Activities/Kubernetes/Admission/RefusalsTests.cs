@@ -1,8 +1,8 @@
 using System.Net;
-using Masterplan.Activities.Health.Usage;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Admission;
 
-namespace Masterplan.Activities.Tests.Health.Usage;
+namespace Masterplan.Activities.Tests.Kubernetes.Admission;
 
 public sealed class RefusalsTests
 {
