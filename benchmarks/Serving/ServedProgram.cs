@@ -37,7 +37,7 @@ internal sealed class ServedProgram : IAsyncDisposable
         var served = new ServedProgram(program, folder, environment);
         var address = $"http://127.0.0.1:{FreePort()}";
         served.process = served.Run("serve", "--data", served.Data, "--urls", address);
-        while (await served.process.StandardOutput.ReadLineAsync() is { } line && !line.StartsWith("Working the queue", StringComparison.Ordinal))
+        while (await served.process.StandardOutput.ReadLineAsync() is { } line && !line.Contains("and Studio at", StringComparison.Ordinal))
         {
         }
 

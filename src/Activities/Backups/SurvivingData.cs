@@ -18,7 +18,7 @@ internal sealed class SurvivingData(ClusterScope scope, IReadOnlyList<SnapshotFi
     /// <summary>Null if none of these masters has data. Throws if they have some, and none of it can be read.</summary>
     public static async Task<SurvivingData?> FindAsync(ClusterScope scope, IEnumerable<string> masters)
     {
-        var (files, faults) = (new List<SnapshotFile>(), new List<string>());
+        var (files, faults) = (new List<SnapshotFile>(), new List<MasterplanException>());
         foreach (var (master, etcd) in masters.SelectMany(_ => EtcdCluster.All, (master, etcd) => (master, etcd)))
         {
             try
@@ -28,15 +28,19 @@ internal sealed class SurvivingData(ClusterScope scope, IReadOnlyList<SnapshotFi
             }
             catch (MasterplanException fault) when (fault is NodeException or EtcdException)
             {
-                faults.Add(fault.Message);
+                faults.Add(fault);
             }
         }
 
-        var reasons = string.Join("; ", faults);
+        var reasons = string.Join("; ", faults.Select(fault => fault.Message).Distinct());
         var newest = files.OrderByDescending(file => file.Revision).DistinctBy(file => file.Etcd).ToList();
         var hasObjects = newest.Exists(file => file.Etcd == EtcdCluster.Kubernetes);
         if (!hasObjects && faults.Count > 0)
-            throw new EtcdException($"The data of the surviving masters could not be saved: {reasons}", isTransient: true);
+        {
+            var problem = $"The data of the surviving masters could not be saved: {reasons}";
+            throw new EtcdException(problem, isTransient: true) { Cause = faults[0].Cause };
+        }
+
         if (faults.Count > 0)
             scope.Warn($"The data of some masters could not be compared: {reasons}");
 

@@ -123,6 +123,8 @@ public sealed class CheckHealth : ClusterActivity, ISucceedsInPreview, IGivesVer
 
         watch = watch with { Suspicions = used with { Failing = worse.ConvertAll(problem => problem.Key) } };
         var left = scope.Tempo.ToCloud(watch.Until - scope.Clock.GetUtcNow());
+        if (expectation.IsHopeless)
+            return End(scope.Context, report, worse);
         if (expectation.Fails || (expectation.Passes && left <= TimeSpan.Zero))
             return End(scope.Context, report, expectation.Lasting);
         if (expectation.Waits)
@@ -140,7 +142,8 @@ public sealed class CheckHealth : ClusterActivity, ISucceedsInPreview, IGivesVer
         context.Set(Health, HealthJson.Of(report));
         context.Set(IsWorse, lasting.Count > 0);
         context.Set(Problems, problems);
-        return lasting.Count == 0 ? Progress.Done : Progress.No(new(Worse, problems) { Warns = true });
+        var loss = lasting.Find(problem => problem.Loss is not null)?.Loss;
+        return lasting.Count == 0 ? Progress.Done : Progress.No(new(Worse, problems) { Warns = true, Loss = loss });
     }
 
     /// <summary>Only the step's own pauses count as time in which a part has failed, so an outage of the host does not.</summary>

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Traffic;
+using Masterplan.Activities.Steps;
 
 namespace Masterplan.Activities.Health;
 
@@ -14,6 +15,12 @@ internal sealed record Expectation(List<Condition> Problems, List<Condition> Fau
     public bool Passes => Problems.Count == 0;
 
     public bool Fails => Lasting.Count > 0;
+
+    /// <summary>The first of the problems that is a lost machine.</summary>
+    public Cause.OfNode? Loss => Problems.Find(problem => problem.Loss is not null)?.Loss;
+
+    /// <summary>A deleted machine does not return, however long its problem is tolerated.</summary>
+    public bool IsHopeless => Problems.Exists(problem => problem.Loss is Cause.MachineDeleted or Cause.QuorumLost);
 
     public bool Waits => !Passes && !Fails;
 

@@ -60,7 +60,7 @@ public sealed class ChildFailedException(string message) : RuntimeException(mess
     /// <summary>The cause of an incident whose awaited run has ended without its approval.</summary>
     internal const string NotApproved = "not-approved";
 
-    public bool LacksApproval => Data["Cause"] is NotApproved;
+    internal bool LacksApproval => Data["Cause"] is NotApproved;
 
     internal static ChildFailedException Of(List<ChildEnd> failed, string message)
     {

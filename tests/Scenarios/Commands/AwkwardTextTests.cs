@@ -41,9 +41,9 @@ public sealed class AwkwardTextTests
         (await stage.RunPlainAsync("status", "demo")).Output.ShouldContain(name, Case.Sensitive);
 
         var arguments = await WordsAsync(stage, shown[(shown.LastIndexOf(" Then: masterplan runs retry", StringComparison.Ordinal) + 7)..]);
-        arguments.ShouldBe(["masterplan", "runs", "retry", run, "--input", $"{input}=VALUE"]);
+        arguments.ShouldBe(["masterplan", "runs", "retry", "--input", $"{input}=VALUE", run]);
         RootCommandFactory.Create().Parse(arguments[1..]).Errors.ShouldBeEmpty();
-        (await stage.RunAsync([.. arguments[1..^1], $"{input}=demo-worker-1"])).ShouldSucceed();
+        (await stage.RunAsync([.. arguments[1..^2], $"{input}=demo-worker-1", run])).ShouldSucceed();
     }
 
     [Theory]

@@ -32,7 +32,7 @@ public sealed class UnservedObjectTests
 
         foreach (var (manifest, finding) in stages)
         {
-            (await stage.KubectlAsync("apply", "-f", stage.Write(manifest))).ShouldSucceed();
+            (await stage.KubectlAsync("apply", "-f", stage.Write($"---\n{manifest}"))).ShouldSucceed();
             var status = (await stage.RunPlainAsync("status", "demo")).Output;
 
             status.ShouldContain(finding);

@@ -31,7 +31,7 @@ public sealed class UsageTests
         await DeleteAsync(stage, "clusterrolebindings", "masterplan:kubelet-api-admin");
         var address = await DetachAsync(stage, "demo-master-1");
         await ShouldFailAsync(
-            stage, "start/demo-worker-1", "leader/kube-scheduler", "log", $"api-address/{address}");
+            stage, "start/demo-worker-1", "leader/kube-scheduler", "log", "exec/demo-master-1", $"api-address/{address}");
     }
 
     [Theory]

@@ -17,6 +17,8 @@ public sealed class LostNodeTests
         ["silent"] = "does not answer",
     };
 
+    private static readonly string[] MachineCauses = ["machine-stopped", "machine-deleted", "machine-silent", "quorum-lost"];
+
     /// <summary>A worker, one master of three, and the only master.</summary>
     private static readonly (string Node, int Masters)[] Victims = [("demo-worker-1", 3), ("demo-master-1", 3), ("demo-master-1", 1)];
 
@@ -70,13 +72,15 @@ public sealed class LostNodeTests
         var incident = run.Summary.Json.GetProperty("incidents")[0];
         var isNamed = $"{incident.GetProperty("message")}".Contains(cause, StringComparison.Ordinal);
         var remedy = incident.GetProperty("remedies")[0].Deserialize<Remedy>(JsonSerializerOptions.Web)!;
-        var isOfMachine = $"{incident.GetProperty("subject")}" == node && $"{incident.GetProperty("cause")}" is "quorum-lost" or ['m', 'a', 'c', ..];
+        var isOfMachine = $"{incident.GetProperty("subject")}" == node && MachineCauses.Contains($"{incident.GetProperty("cause")}");
         if (!isNamed || !isOfMachine)
             return await SuspendsAnywayAsync(step, node, masters) ? (false, null) : (true, $"It does not name the cause: {incident}");
 
-        if (fault == "deleted" && stage.Clock.GetUtcNow() - began > Deadline * 0.8)
+        // These steps follow another run, which a person may continue while they wait.
+        var mustStop = fault == "deleted" && !(step is "RunOperation" or "SetPoolSize" && masters > 1);
+        if (mustStop && stage.Clock.GetUtcNow() - began > Deadline * 0.8)
             return (true, $"It has waited until its deadline: {run.Incidents[0]}");
-        if (fault != "deleted" && !waits.Exists(wait => wait.Contains(cause, StringComparison.Ordinal)))
+        if (!mustStop && !waits.Exists(wait => wait.Contains(cause, StringComparison.Ordinal)))
             return (true, $"It does not name the cause while it waits: {waits[^1]}");
 
         return (true, await FollowAsync(stage, run.Run, node, remedy));

@@ -33,7 +33,7 @@ public sealed class UnrecordedClusterTests
         }
 
         var doctor = await stage.RunAsync("doctor", "demo", "--spec", spec);
-        doctor.Output.ShouldContain("lacks its records");
+        doctor.Output.ShouldContain("lacks its state");
         (await stage.MutationsAsync()).Count.ShouldBe(before);
         await using var place = await DataPlace.OpenAsync(new(stage.Data), StoreSettings.Embedded, Flows.Token);
         (await place.HeldAsync(Flows.Token)).ShouldNotBeEmpty();

@@ -6,7 +6,7 @@ namespace Masterplan.Scenarios.Runbooks;
 
 public sealed class WrongValueTests
 {
-    private const string OfInput = "comes from the run's input 'Text'.* runs retry \\w+ --input Text=VALUE";
+    private const string OfInput = "comes from the run's input 'Text'.* runs retry --input Text=VALUE ";
 
     [Fact]
     public async Task A_mistyped_node_is_corrected_and_the_backup_before_it_is_not_taken_again()
@@ -41,7 +41,7 @@ public sealed class WrongValueTests
             (Step("CordonNode", new { node = "=getInput('Text')" }), OfInput),
             (Step("ListNodes", new { names = "worker-1, ${input:Text}" }), OfInput),
             (Step("PushManifest", new { node = "master-1", manifest = "${input:Text}" }), OfInput),
-            (Step("PushManifest", new { node = "master-9", manifest = "${input:Text}" }), "written in the step's input 'Node'.* runs retry \\w+ --latest"),
+            (Step("PushManifest", new { node = "master-9", manifest = "${input:Text}" }), "written in the step's input 'Node'.* runs retry --latest "),
             (Step("CordonNode", new { node = "${output:List.First}0" }), "input 'Node' gets its value from a variable or an earlier step"),
             (Step("PlanCluster", new { spec = "masters: {count: 2}" }), "written in the step's input 'Spec'"),
             (call, "which the calling workflow has passed on"),

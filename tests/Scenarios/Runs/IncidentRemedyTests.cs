@@ -10,7 +10,7 @@ public sealed class IncidentRemedyTests
 
     [Theory]
     [InlineData("NodeException", "Node 'demo-worker-1' has no address: its instance was not launched.", "cancel r")]
-    [InlineData("ExpressionException", "x is not defined", "retry r --latest")]
+    [InlineData("ExpressionException", "x is not defined", "retry --latest r")]
     [InlineData("NodeException", "The disk is full.", "retry r")]
     public void Advice_that_ends_the_run_is_not_followed_by_a_retry(string fault, string message, string verb)
     {

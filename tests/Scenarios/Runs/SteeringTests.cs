@@ -71,7 +71,7 @@ public sealed class SteeringTests
         await using var stage = new Stage();
         var suspended = await stage.BootstrapIntoQuotaAsync();
         using var serving = stage.Start("serve", "--urls", "http://127.0.0.1:0", "--faults", "none");
-        (await serving.NextAsync(line => line.Text.StartsWith("Working the queue", StringComparison.Ordinal))).ShouldNotBeNull();
+        (await serving.NextAsync(line => line.Text.StartsWith("Executing the runs", StringComparison.Ordinal))).ShouldNotBeNull();
         (await stage.RunAsync("runs", "retry", suspended.Run)).ShouldSucceed().Run.ShouldBe(suspended.Run);
         await stage.ShouldBeAsPlannedAsync();
     }

@@ -188,7 +188,7 @@ public sealed class SuccessorTests
         foreach (var command in new[] { "worker-remove demo --workers 0 --dry-run", $"plan demo --spec {larger}" })
         {
             var losses = (await stage.RunAsync(command.Split(' '))).ShouldSucceed().Texts("losses");
-            losses[0].ShouldStartWith("PersistentVolume 'disk' of claim 'default/d-db-0' loses its data");
+            losses[0].ShouldStartWith("PersistentVolume 'disk' of PVC 'default/d-db-0' loses its data");
             losses[1].ShouldContain("hostPath /data");
         }
 

@@ -46,7 +46,7 @@ public sealed class LeavingTests
         (await stage.PipeAsync("demo\n", "forget", "demo")).ShouldSucceed();
 
         (await stage.RefuseAsync("status demo")).ShouldContain("No such cluster");
-        (await stage.RefuseAsync($"bootstrap demo --spec {stage.Spec()}")).ShouldContain("lacks its records");
+        (await stage.RefuseAsync($"bootstrap demo --spec {stage.Spec()}")).ShouldContain("lacks its state");
         (await stage.MutationsAsync()).Count.ShouldBe(mutations);
         master.Authorizes(files["ssh/id_ed25519.pub"].Trim()).ShouldBeTrue();
         (await stage.SucceedAsync("audit")).Output.ShouldMatch("(?s)Forget a cluster.*Confirm that the keys.*Read backup");

@@ -56,7 +56,7 @@ public sealed class VolumeBackupRetryTests
 
         var backup = await stage.RunAsync("backup", "demo");
 
-        backup.ShouldExitWith(15).Summary["warnings"].ShouldContain("lacks the volume of claim");
+        backup.ShouldExitWith(15).Summary["warnings"].ShouldContain("lacks the volume of PVC");
         backup.Summary["next"].ShouldContain("The backup of etcd is complete");
         stage.Clock.GetElapsedTime(began).ShouldBeLessThan(TimeSpan.FromMinutes(5));
     }

@@ -119,7 +119,7 @@ public sealed class VolumeBackupTests
         var failed = await stage.RunAsync("backup", "demo");
 
         failed.ExitCode.ShouldNotBe(0);
-        failed.Summary["warnings"].ShouldMatch($"lacks the volume of claim shop/{Claim}.*Quota exceeded");
+        failed.Summary["warnings"].ShouldMatch($"lacks the volume of PVC shop/{Claim}.*Quota exceeded");
         (await stage.RunPlainAsync("backup", "demo", "--list")).Output.ShouldMatch("(?s)0 of 1.*0 of 1.*lacks");
         (await stage.RunPlainAsync("status", "demo")).Output.ShouldContain("Attention: Backup");
         (await SnapshotsAsync(stage)).ShouldBe([last]);
@@ -232,7 +232,7 @@ public sealed class VolumeBackupTests
 
         var backup = await stage.RunAsync("backup", "demo");
 
-        backup.Summary["warnings"].ShouldMatch("unprepared snapshot of claim default/notes.*failed with 3");
+        backup.Summary["warnings"].ShouldMatch("unprepared snapshot of PVC default/notes.*failed with 3");
         (await SnapshotsAsync(stage)).Count.ShouldBe(2);
     }
 
@@ -249,7 +249,7 @@ public sealed class VolumeBackupTests
         var backup = await stage.RunAsync("backup", "demo");
 
         backup.ExitCode.ShouldNotBe(0);
-        backup.Summary["warnings"].ShouldContain($"unprepared snapshot of claim shop/{Claim}");
+        backup.Summary["warnings"].ShouldContain($"unprepared snapshot of PVC shop/{Claim}");
         (await SnapshotsAsync(stage)).ShouldHaveSingleItem();
     }
 
@@ -303,7 +303,7 @@ public sealed class VolumeBackupTests
         foreach (var command in commands)
         {
             var output = (await stage.RunPlainAsync(command.Split(' '))).ShouldSucceed().Output;
-            output.ShouldMatch($"Claim shop/{Claim} .* its volume was deleted", command);
+            output.ShouldMatch($"PVC shop/{Claim} .* its volume was deleted", command);
         }
 
         await stage.SucceedAsync($"{Revert} {Claim}");

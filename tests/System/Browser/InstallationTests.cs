@@ -127,7 +127,7 @@ public sealed partial class InstallationTests(Chromium chromium, InstallationTes
     {
         var token = TestContext.Current.CancellationToken;
         while (await server.StandardOutput.ReadLineAsync(token).AsTask().WaitAsync(UserShell.Guard, token) is { } line)
-            if (line.StartsWith("Working the queue", StringComparison.Ordinal))
+            if (line.StartsWith("Executing the runs", StringComparison.Ordinal))
                 return;
         Assert.Fail($"The server ended: {await server.StandardError.ReadToEndAsync(token)}");
     }

@@ -23,7 +23,7 @@ public sealed class ServingTests
         var key = stage.Write(leaf.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem());
         var url = $"https://127.0.0.1:{ServerProcess.FreePort()}";
         using var serving = stage.Start("serve", "--urls", url, "--certificate", certificate, "--key", key);
-        (await serving.NextAsync(line => line.Text.StartsWith("Working the queue", StringComparison.Ordinal))).ShouldNotBeNull();
+        (await serving.NextAsync(line => line.Text.StartsWith("Executing the runs", StringComparison.Ordinal))).ShouldNotBeNull();
 
         using var http = Trusting(root, url);
         (await http.GetAsync("/health/live", TestContext.Current.CancellationToken)).StatusCode.ShouldBe(HttpStatusCode.OK);
@@ -42,7 +42,7 @@ public sealed class ServingTests
         (await stage.RunAsync("serve", "--urls", url)).ShouldExitWith(2).Errors.ShouldContain("passwords would cross the network unencrypted");
         (await stage.RunAsync("serve", "--urls", url.Replace("http", "https", StringComparison.Ordinal))).ShouldExitWith(2).Errors.ShouldContain("needs a certificate");
         using var serving = stage.Start("serve", "--urls", url, "--insecure-http");
-        (await serving.NextAsync(line => line.Text.StartsWith("Working the queue", StringComparison.Ordinal))).ShouldNotBeNull();
+        (await serving.NextAsync(line => line.Text.StartsWith("Executing the runs", StringComparison.Ordinal))).ShouldNotBeNull();
     }
 
     [Fact]

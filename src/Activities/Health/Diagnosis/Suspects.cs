@@ -29,13 +29,16 @@ internal sealed class Suspects(Cause cause, string own, ClusterSnapshot snapshot
 
     private bool IsApiDown => snapshot.Nodes.Value is null;
 
+    private bool MayNeedAny => cause is Cause.ClusterUnhealthy or Cause.OperationOpen;
+
     private bool AwaitsPods => cause is Cause.PodsNotReady or Cause.ApplicationFails or Cause.NotDrained or Cause.WebhookDown;
 
-    /// <summary>False for a wait that no node can explain, such as that for a lock, a person or the cloud.</summary>
+    /// <summary>False for a wait that no node can explain, such as that for a lock, a person or the cloud, and for a known loss.</summary>
     public static bool MayConcern(Cause cause) => cause
-        is Cause.OfNode or Cause.NodeRefuses or Cause.NotDrained or Cause.MasterAway or Cause.EtcdUnhealthy
+        is (Cause.OfNode and not (Cause.MachineStopped or Cause.MachineSilent))
+        or Cause.NodeRefuses or Cause.NotDrained or Cause.MasterAway or Cause.EtcdUnhealthy
         or Cause.ApiUnavailable or Cause.ApiRefuses or Cause.WebhookDown or Cause.ClusterUnhealthy or Cause.UpgradeBlocked
-        or Cause.PodsNotReady or Cause.ApplicationFails or Cause.Other;
+        or Cause.PodsNotReady or Cause.ApplicationFails or Cause.OperationOpen or Cause.Other;
 
     public static async Task<Suspects> FindAsync(ClusterScope scope, Cause cause)
     {
@@ -51,10 +54,10 @@ internal sealed class Suspects(Cause cause, string own, ClusterSnapshot snapshot
         if (cause is Cause.MasterAway)
             return IsMaster(node) && node != own;
         if (IsMaster(node))
-            return IsApiDown || cause is Cause.EtcdUnhealthy or Cause.ClusterUnhealthy;
+            return IsApiDown || MayNeedAny || cause is Cause.EtcdUnhealthy;
 
         var hasWorker = snapshot.Plan.Workers.Any(worker => snapshot.IsReady(worker.Name));
-        return !IsApiDown && (cause is Cause.ClusterUnhealthy || (AwaitsPods && !hasWorker));
+        return !IsApiDown && (MayNeedAny || (AwaitsPods && !hasWorker));
     }
 
     /// <summary>Whether the wait can end only when this node is back.</summary>

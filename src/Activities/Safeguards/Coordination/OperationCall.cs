@@ -70,7 +70,7 @@ internal sealed class OperationCall(ActivityExecutionContext context, Func<strin
         {
             context.MarkAsStop();
             var pause = DurableActivity.Spent(context) > LongRun ? SlowPause : (TimeSpan?)null;
-            return Progress.NotYet($"Run '{run}' is suspended: {result.Problem}", pause);
+            return Progress.NotYet(new Cause.OperationOpen(run), $"Run '{run}' is suspended: {result.Problem}", pause);
         }
 
         if (problem is null)
@@ -80,7 +80,7 @@ internal sealed class OperationCall(ActivityExecutionContext context, Func<strin
         return Progress.NotYet($"Run '{run}' is suspended, and will be cancelled");
     }
 
-    private static Progress Working(string run) => Progress.NotYet($"Run '{run}' is under way");
+    private static Progress Working(string run) => Progress.NotYet(new Cause.OperationOpen(run), $"Run '{run}' is under way");
 
     private Progress End(string run, string problem)
     {

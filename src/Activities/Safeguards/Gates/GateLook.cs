@@ -85,7 +85,7 @@ internal sealed class GateLook(ClusterScope scope, IReadOnlyList<string> nodes, 
             return Expectation.Of(starting, baseline: null, Left);
 
         var parts = nodes.Count == 0 ? OfNodes | SnapshotParts.Workloads : OfNodes;
-        var snapshot = await new ClusterObserver(scope) { Focus = nodes }.TakeAsync(parts);
+        var snapshot = await ObserveAsync(parts);
         var conditions = Conditions.Of(snapshot);
         var unproven = Baseline.Unproven(nodes, conditions);
         var found = conditions.Where(Counts).ToLookup(IsTested);
@@ -111,6 +111,15 @@ internal sealed class GateLook(ClusterScope scope, IReadOnlyList<string> nodes, 
         return expectation;
 
         bool IsTested(Condition condition) => nodes.Count == 0 || condition.Node is null || nodes.Contains(condition.Node);
+    }
+
+    /// <summary>Only the cloud knows whether a silent machine is stopped or deleted.</summary>
+    private async Task<ClusterSnapshot> ObserveAsync(SnapshotParts parts)
+    {
+        var observer = new ClusterObserver(scope) { Focus = nodes };
+        var snapshot = await observer.TakeAsync(parts);
+        var isAnySilent = snapshot.Built.Any(node => snapshot.IsSilent(node.Name));
+        return isAnySilent ? await observer.TakeAsync(SnapshotParts.Cloud, snapshot) : snapshot;
     }
 
     /// <summary>A new pod needs the controllers, admission, the scheduler, the kubelet and the CNI.</summary>
@@ -156,7 +165,7 @@ internal sealed class GateLook(ClusterScope scope, IReadOnlyList<string> nodes, 
         if (nodes is [var node] && Since(state.FailingSince) > GateState.ForTrial)
             await UpdateTrial.JudgeAsync(scope, scope.Run, node, causes);
 
-        if (expectation.Fails)
+        if (expectation.Fails || expectation.IsHopeless)
         {
             state.Store(scope.Context);
             if (isTrial)
@@ -164,13 +173,12 @@ internal sealed class GateLook(ClusterScope scope, IReadOnlyList<string> nodes, 
 
             var findings = Expectation.Describe(problems, MostNamed, withAdvice: true);
             var failure = $"{Subject} did not pass the gate. {findings}";
-            var loss = problems.Find(problem => problem.Loss is not null)?.Loss;
-            return Progress.No(new(IMayFail.Port, failure)) with { Cause = loss };
+            return Progress.No(new(IMayFail.Port, failure) { Loss = expectation.Loss });
         }
 
         var pause = Math.Clamp(Since(state.WaitingSince).Ticks / 3, ShortestPause.Ticks, LongestPause.Ticks);
         var waiting = Wait(state, $"{Subject} waits at the gate. {causes.TrimEnd('.')}", TimeSpan.FromTicks(pause));
-        return waiting with { Cause = new Cause.GateFails() };
+        return waiting with { Cause = expectation.Loss ?? (Cause)new Cause.GateFails() };
     }
 
     private TimeSpan Since(TimeSpan? moment) => DurableActivity.Spent(scope.Context) - moment ?? TimeSpan.Zero;

@@ -41,7 +41,7 @@ public sealed class PassGate : ClusterActivity, IUnplanned, ISafeguard
         if (!verdict.IsDone)
             return verdict;
         if (verdict.BadOutcome?.Reason is { } failure)
-            return await FailAsync(scope, nodes, failure, verdict.Cause);
+            return await FailAsync(scope, nodes, failure, verdict.BadOutcome.Loss);
 
         if (Turn.NodeOf(scope.Context) is not null && nodes is [var passed])
             await UpdateTrial.JudgeAsync(scope, scope.Run, passed, failure: null);

@@ -14,6 +14,9 @@ internal sealed record BadOutcome(string Port, string Reason)
     /// <summary>The incident if nothing handles the outcome, for a step with a remedy of its own.</summary>
     public Exception? Fault { get; init; }
 
+    /// <summary>The lost machine that explains the outcome, for its incident.</summary>
+    public Cause.OfNode? Loss { get; init; }
+
     public bool Stops(ActivityExecutionContext context) =>
         context.GetVerdictHandling().OutcomesAfter(Port, IsAccepted) is null;
 
@@ -25,7 +28,7 @@ internal sealed record BadOutcome(string Port, string Reason)
         {
             if (handling.Verdict.IsFinal)
                 context.MakeFaultFinal();
-            throw Fault ?? new UnhandledOutcomeException(Port, Reason);
+            throw Fault ?? Unhandled();
         }
 
         if (context.Activity is IMayFail step)
@@ -34,5 +37,13 @@ internal sealed record BadOutcome(string Port, string Reason)
         if (Warns)
             context.AddExecutionLogEntry("Warning", Reason);
         return context.CompleteActivityWithOutcomesAsync(outcomes);
+    }
+
+    private UnhandledOutcomeException Unhandled()
+    {
+        var fault = new UnhandledOutcomeException(Port, Reason);
+        if (Loss is not null)
+            Causes.Attach(fault, Loss, subject: null);
+        return fault;
     }
 }

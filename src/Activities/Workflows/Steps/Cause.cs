@@ -43,6 +43,9 @@ internal closed record Cause(string Code, string? Detail = null)
     [Description("another run or a machine holds the disruption lock or the reboot lock")]
     public sealed record LockHeld(string Holder) : Cause("lock-held", Holder);
 
+    [Description("an operation that the step has started is suspended, or has not ended")]
+    public sealed record OperationOpen(string Run) : Cause("operation-open", Run);
+
     [Description("an input of the run has a wrong value")]
     public sealed record WrongRunInput(string Input) : Cause("run-input", Input);
 

@@ -27,12 +27,13 @@ internal static class Causes
     public static bool QuotesFullEtcd(string text) => OfFullEtcd.Any(text.Contains);
 
     /// <summary>The runtime copies these keys into the incident. The subject is the step's, unless the cause has its own.</summary>
-    public static void Attach(Exception fault, string? subject)
+    public static void Attach(Exception fault, Cause cause, string? subject)
     {
-        var cause = Of(fault);
         fault.Data["Cause"] = Write(cause);
         fault.Data["Subject"] = cause is Cause.OfNode own ? own.Node : subject;
     }
+
+    public static bool IsAttached(Exception fault) => fault.Data.Contains("Cause");
 
     public static string Write(Cause cause) => cause.Detail is null ? cause.Code : $"{cause.Code}:{cause.Detail}";
 

@@ -52,7 +52,8 @@ public abstract partial class DurableActivity : Activity
     protected virtual Task<Progress> ExpireAsync(ActivityExecutionContext context, string last, TimeSpan deadline, Exception? cause,
         CancellationToken cancellationToken)
     {
-        var why = $"Not done after {Tempo.Of(context).Limit(deadline)}: {last}";
+        var isHopeless = cause is MasterplanException { Cause: Cause.MachineDeleted or Cause.QuorumLost };
+        var why = isHopeless ? $"Waiting cannot help: {last}" : $"Not done after {Tempo.Of(context).Limit(deadline)}: {last}";
         if (!context.Get(MayFail))
             throw new NotInTimeException(why, cause) { Cause = cause is null ? null : Causes.Of(cause) };
 
@@ -117,7 +118,7 @@ public abstract partial class DurableActivity : Activity
 #endif
         catch (Exception fault) when (fault is MasterplanException or ExoscaleException)
         {
-            Causes.Attach(fault, SubjectOf(context));
+            Causes.Attach(fault, Causes.Of(fault), SubjectOf(context));
             throw;
         }
     }
@@ -210,6 +211,8 @@ public abstract partial class DurableActivity : Activity
         var waited = isExpired ? deadline : state.SpentOnItem;
         var fault = new NotInTimeException(wait.State.Shown, attempt.Fault) { Cause = wait.Cause };
         var result = await ExpireAsync(context, wait.State.Shown, waited, fault, context.CancellationToken);
+        if (result.BadOutcome is not null)
+            result = Progress.No(result.BadOutcome with { Loss = wait.Cause as Cause.OfNode });
         if (result.IsDone)
             await FinishAsync(context, result);
     }

@@ -25,7 +25,8 @@ internal sealed partial class Adviser
 
     private Note LogIn(string? node) => new($"{new Hint("ssh", _name, NodeOr(node))} logs in to the node.");
 
-    private Run Replace(string lead, string master) => new(Remedy.MasterLost, lead, new Hint(WorkflowIds.MasterReplace, _name, master), Retry);
+    private Run Replace(string lead, string master) =>
+        new(Remedy.MasterLost, lead, new Hint(WorkflowIds.MasterReplace, _name, master), Retry);
 
     private Run Recover(string lead) => new(Remedy.MostMastersLost, lead, new Hint("recover", _name));
 

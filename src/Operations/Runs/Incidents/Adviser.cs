@@ -68,6 +68,7 @@ internal sealed partial class Adviser(Incident incident, string? cluster, string
         Cause.NotificationFails => Say("Check that the webhook's address answers this host with a status of 200 to 299."),
         Cause.LockHeld(var holder) => LockHeld(holder),
         Cause.RunInTheWay => Say("Let the run that the message names end, or cancel it."),
+        Cause.OperationOpen(var other) => Say($"Let that run end first. {new Hint("runs", "show", other)} shows what it needs."),
         Cause.NotApproved => NotApproved(),
         Cause.UpgradeRejected => new(RollBack("To take the upgrade back,"), new Note("A retry asks for the approval again.")),
         Cause.HookFails => HookFails(),

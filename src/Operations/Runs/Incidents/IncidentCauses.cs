@@ -15,7 +15,7 @@ internal static class IncidentCauses
     /// <summary>Null if the fault has brought its own cause, or has none.</summary>
     public static Cause? Of(ActivityExecutionContext step, Exception fault) => fault switch
     {
-        ChildFailedException { LacksApproval: true } => new Cause.NotApproved(),
+        _ when Causes.IsAttached(fault) => null,
         ChildFailedException => new Cause.ChildFails(),
         UnhandledOutcomeException when step.Activity is Activities.Approvals.WaitForApproval => new Cause.NotApproved(),
         UnhandledOutcomeException => new Cause.StepFails(),

@@ -51,9 +51,9 @@ internal static class IncidentRemedy
         incidents.Any(incident => incident.IsInCleanUp) ? new("runs", "cancel", run, "--force") : new("runs", "cancel", run);
 
     public static Hint RetryWith(IEnumerable<string> inputs, string run) =>
-        new(["runs", "retry", run, .. inputs.SelectMany(input => new[] { "--input", $"{input}=VALUE" })]);
+        new(["runs", "retry", .. inputs.SelectMany(input => new[] { "--input", $"{input}=VALUE" }), run]);
 
-    private static Hint RetryLatest(string run) => new("runs", "retry", run, "--latest");
+    private static Hint RetryLatest(string run) => new("runs", "retry", "--latest", run);
 
     private static Advice Of(Incident incident) => Of(incident, cluster: null, incident.RootInstanceId);
 

@@ -130,7 +130,7 @@ public sealed class BrokerTests
             ($"amqps://{login}@127.0.0.1:{port}/?{trust}&server_name_indication=localhost", null),
             ($"amqps://{login}@127.0.0.1:{port}/?{trust}&verify=verify_none", null),
             ($"amqps://{login}@127.0.0.1:{port}/?{trust}", "for another name"),
-            ($"amqps://{login}@localhost:{port}/", "its authority is unknown"),
+            ($"amqps://{login}@localhost:{port}/", "its CA is unknown"),
             ($"amqps://{login}@localhost:{port}/?cacertfile={files.Authority}", "client's certificate"),
             ($"amqps://{login}@localhost:{broker.Port}/", "the scheme, the port"),
             ($"amqp://{login}@localhost:{port}/", "the scheme, the port"),

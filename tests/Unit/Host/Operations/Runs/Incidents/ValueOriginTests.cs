@@ -16,10 +16,10 @@ public sealed class ValueOriginTests
     ];
 
     [Theory]
-    [InlineData("", "worker-1", null, "run-input:Worker", "runs retry r --input Worker=VALUE")]
-    [InlineData("", null, "Node", "run-input:Worker", "runs retry r --input Worker=VALUE")]
-    [InlineData("", "v1.3", null, "step-input:Version", "runs retry r --latest")]
-    [InlineData("workers.count", null, null, "earlier-step:Workers", "runs retry r --latest")]
+    [InlineData("", "worker-1", null, "run-input:Worker", "runs retry --input Worker=VALUE r")]
+    [InlineData("", null, "Node", "run-input:Worker", "runs retry --input Worker=VALUE r")]
+    [InlineData("", "v1.3", null, "step-input:Version", "runs retry --latest r")]
+    [InlineData("workers.count", null, null, "earlier-step:Workers", "runs retry --latest r")]
     [InlineData("etcd.version", null, null, "spec", "runs cancel r")]
     [InlineData("", null, null, "unknown", "runs retry r")]
     public void The_origin_is_found_by_the_path_the_value_or_the_input_of_a_fault(string path, string? value, string? input, string origin, string next)
