@@ -53,7 +53,10 @@ public sealed class WaitForNodesReady : ClusterActivity, IUnplanned
         if (await scope.Service<ChangeLog>().TimesAsync(scope.Run, restart, scope.CancellationToken) > 0
             || (await scope.NodeAsync(name)).ConfiguredAt is null)
             return;
+
+        // A node may also be missing because its machine is, and then no restart must be planned or recorded.
         await using var node = await scope.OpenAsync(name);
+        await node.InspectAsync([NodePaths.KubeletConfig], scope.CancellationToken);
         await scope.RestartAsync(node, [NodeUnits.Kubelet]);
     }
 }
