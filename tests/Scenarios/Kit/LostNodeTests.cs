@@ -172,7 +172,8 @@ public sealed class LostNodeTests
         if (!hasChanges)
             return null;
 
-        await stage.RunAsync("runs", "cancel", run);
+        foreach (var open in status.Summary.Json.GetProperty("runs").EnumerateArray())
+            await stage.RunAsync("runs", "cancel", $"{open.GetProperty("id")}");
         return await new PrintedRemedies(stage).FollowAsync() is [_, ..] left ? $"The remedies do not lead back. {left}" : null;
     }
 }

@@ -89,8 +89,10 @@ internal sealed class UsageFaults(ClusterSnapshot snapshot, TrafficPath path, Co
     {
         const string Title = "A node port does not answer";
         const string Work = "Check the node's own firewall rules for that port.";
+        var fault = ByHand(Title, Work, Remedy.StillFails);
+        var traffic = new TrafficFaults(snapshot.Plan, snapshot.Traffic.Value ?? new([]), NodeRemedies.RestartsIn(snapshot));
         var restart = condition.Node is null ? null : NodeRemedies.RestartPod(snapshot, condition.Node, StaticPods.KubeProxy);
-        return NodeRemedies.Prepend(ByHand(Title, Work, Remedy.StillFails), restart, "lets kube-proxy write its rules again");
+        return traffic.OfFirewall(fault) ?? NodeRemedies.Prepend(fault, restart, "lets kube-proxy write its rules again");
     }
 
     private Condition OfOutbound()

@@ -38,7 +38,7 @@ internal sealed class ProbeAnswer(List<TrafficTest> tests, CommandResult? result
         {
             ["0", ..] => path,
             ["1"] => path.Failed("no answer"),
-            ["1", var error] => path.Failed(error.Split(": ")[^1]),
+            ["1", var error] => path.Failed(error.Split(": ")[^1].TrimEnd('.')),
             ["2", var error] => path.Untestable(Describe(ProgramFault.Parse(error))),
             ["4", ..] when test.Kind == PathKinds.OwnPod => path.Skipped("The pod answers no ping."),
             ["4", ..] => path.Skipped("A node's own resolver answers no outside name, as in a network without internet access."),

@@ -142,6 +142,13 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading, Po
         };
     }
 
+    /// <summary>Null unless rules of the fault's node have dropped packets during the tests.</summary>
+    public Condition? OfFirewall(Condition fault)
+    {
+        var rules = reading.Nodes.GetValueOrDefault(fault.Node ?? "")?.DroppingRules ?? [];
+        return rules.Count > 0 ? Firewall(fault, rules) : null;
+    }
+
     public Condition DnsServers(List<TrafficPath> paths)
     {
         var name = $"kubernetes.default.svc.{plan.Spec.Kubernetes.ClusterDomain}";

@@ -47,7 +47,7 @@ internal sealed partial class Adviser
     /// <summary>A replacement launches the masters that are deleted too, and waits for all others.</summary>
     private Way[] IfMasterIsLost(string master) =>
     [
-        Replace("If it is lost, and most masters run,", master),
+        Replace("If it is lost, but most masters work,", master),
         new Work(Remedy.TwoMastersLost, "If two of five are lost, delete their instances before that."),
         Recover("If half of them or more are lost,"),
     ];
