@@ -24,8 +24,11 @@ public sealed partial class BuiltClusterPagesTests(BuiltCluster built) : IClassF
 
     private const string Own = """
         {"definitionId":"own","name":"Sweep","inputs":[{"name":"Cluster","type":"String"},{"name":"Depth","type":"Int32"}],
-         "options":{"incidentStrategyType":"ContinueWithIncidentsStrategy"},"root":{"id":"Stop","type":"Elsa.Fault","version":1,
-          "message":{"typeName":"String","expression":{"type":"Literal","value":"Run `masterplan compact demo`."}}}}
+         "options":{"incidentStrategyType":"ContinueWithIncidentsStrategy"},"root":{"id":"Both","type":"Elsa.Parallel","version":1,
+          "activities":[{"id":"Call","type":"Elsa.DispatchWorkflow","version":1,
+            "workflowDefinitionId":{"typeName":"String","expression":{"type":"JavaScript","value":"'no' + 'ne'"}}},
+           {"id":"Stop","type":"Elsa.Fault","version":1,
+            "message":{"typeName":"String","expression":{"type":"Literal","value":"Run `masterplan compact demo`."}}}]}}
         """;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -125,8 +128,10 @@ public sealed partial class BuiltClusterPagesTests(BuiltCluster built) : IClassF
 
         var run = await RunAsync(Path, ("Depth", "3"));
 
-        (await Server.PageAsync(run, AccessRole.Operator)).ShouldContain("href=\"/clusters/demo/compact\"");
-        (await Server.PageAsync(run)).Text().ShouldMatch("masterplan compact demo .* Cluster demo Depth 3");
+        var page = await Server.PageAsync(run, AccessRole.Operator);
+        page.ShouldContain("class=\"button inline\" href=\"/clusters/demo\" title=\"masterplan status demo\"");
+        page.ShouldNotContain("/clusters/demo/compact", customMessage: "A workflow's own message is only text.");
+        (await Server.PageAsync(run)).Text().ShouldMatch("Run `masterplan compact demo`.* Cluster demo Depth 3");
         await Server.SubmitAsync($"{run}/cancel", AccessRole.Operator);
         (await Server.PageAsync("/clusters/demo", AccessRole.Admin)).Text().ShouldContain("Cancel a run by Operator");
         (await Server.PageAsync("/clusters/demo")).ShouldNotContain("Cancel a run");
