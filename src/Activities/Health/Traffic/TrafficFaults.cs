@@ -137,7 +137,8 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading, Po
         return fault.Part switch
         {
             Api => Try(fault, RestartNetwork(node), Bootstrap),
-            TrafficParts.Ingress => Try(fault, restart(node, StaticPods.Haproxy), restartProxy, Bootstrap),
+            // A restart of haproxy refuses requests, and the fault may be behind it.
+            TrafficParts.Ingress => Try(fault, Bootstrap, restart(node, StaticPods.Haproxy), restartProxy),
             _ => Try(fault, restartProxy, Bootstrap, Reboot(node)),
         };
     }

@@ -43,6 +43,7 @@ public sealed class TrafficDiagnosisTests
         Remedy("", Sound with { Connections = 99 }).ShouldBe("sysctl -q -w net.netfilter.nf_conntrack_max=131072");
         Remedy(Pair, Sound with { RejectingRoutes = ["blackhole 10.244.4.8/29"] }).ShouldBe("ip route del blackhole 10.244.4.8/29");
         Remedy("service worker-1", Sound).ShouldBe($"stop kube-proxy on {Worker}");
+        Remedy("ingress worker-1", Sound).ShouldBe("bootstrap demo");
         Remedy("", Sound with { LacksPodAddresses = true }).ShouldContain("/var/lib/cni/networks");
 
         static string Remedy(string failures, NodeNetwork facts) =>
