@@ -10,6 +10,7 @@ public sealed class UnservedObjectTests
     private const string WithIngress = "addOns: { metricsServer: false, ingress: traefik, volumes: false, networkPolicies: false }";
 
     [Fact]
+    [Trait("Needs", "system")]
     public async Task An_Ingress_is_named_until_all_that_it_refers_to_is_sound()
     {
         await using var stage = new Stage();
