@@ -42,7 +42,7 @@ internal sealed class Operator(Scene scene, Pacer pacer)
             .ToLookup(IsAboutNode, notice => new StatusAdvice(notice.Message, notice.Remedies ?? []));
         // The status has the findings too. A node comes first, since a run may be suspended because of it.
         foreach (var problem in notices[true].Concat(advice).Concat(notices[false]))
-            await FollowAsync(problem);
+            await FollowAsync(Current(problem));
 
         await InsistAsync();
         _known.EndVisit();
@@ -58,6 +58,15 @@ internal sealed class Operator(Scene scene, Pacer pacer)
             await TypeAsync(command);
         else if (_known.Status.Health != HealthVerdict.Healthy)
             await TypeAsync(["bootstrap", scene.Name]);
+    }
+
+    /// <summary>An earlier remedy may have replaced the run. A person then reads the advice that the new run has printed.</summary>
+    private StatusAdvice Current(StatusAdvice problem)
+    {
+        var ofRuns = _known.Status?.Advice.Where(one => one.Run is not null).ToList() ?? [];
+        if (problem.Run is null || ofRuns.Exists(one => one.Run == problem.Run))
+            return problem;
+        return ofRuns.FirstOrDefault(problem);
     }
 
     private static bool IsAboutNode(NoticeLine notice) =>

@@ -79,6 +79,12 @@ public sealed class RemedyRegressionTests
 
     [Fact]
     [Trait("Length", "long")]
+    public Task A_wrong_spec_is_corrected_although_the_remedy_of_a_finding_repeats_it() =>
+        Script.Of(masters: 1, "bad-flag dns-stopped@before cancel@30", moreSpec: "")
+            .ShouldReachAsync("is suspended | corrected.yaml | bootstrap has succeeded");
+
+    [Fact]
+    [Trait("Length", "long")]
     public Task A_paused_repair_is_reported_with_its_remedy() =>
         Script.WithLateOperator(masters: 3, "worker-dies pause@1")
             .ShouldReachAsync("A repair of cluster 'demo' is paused | runs resume | repair has succeeded");
