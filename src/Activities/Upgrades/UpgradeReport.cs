@@ -65,7 +65,7 @@ public sealed class UpgradeReport
     private static string Describe(Condition problem, ClusterSnapshot snapshot) => problem.Key.Split('/') switch
     {
         ["machine", var node] => $"Node '{node}' cannot be reached: {snapshot.Machines.GetValueOrDefault(node).Reason}",
-        ["etcd", var id, _] => $"{id}-etcd is not healthy: {problem.Text.Replace($"{id}-etcd: ", "", StringComparison.Ordinal)}",
+        ["etcd", var id, _] => $"{id}-etcd is not healthy. {problem.Text}",
         _ => problem.Text,
     };
 }

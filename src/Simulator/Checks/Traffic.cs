@@ -141,7 +141,8 @@ internal sealed class Traffic
     {
         var network = node.Machine.Network;
         var lacksTunnel = network.Has(NetworkFault.LostTunnel) && network.WireGuard.DropsPlainText;
-        if (IsSpoiled(node) || lacksTunnel || network.Has(NetworkFault.LostRoutes) || network.Has(NetworkFault.DroppedVxlan))
+        var isCutOff = IsSpoiled(node) || lacksTunnel || network.Has(NetworkFault.LostRoutes) || network.Has(NetworkFault.DroppedVxlan);
+        if (isCutOff || network.Has(NetworkFault.MasqueradedPods))
             yield return "pod-network";
         if (network.Has(NetworkFault.SmallMtu))
             yield return "mtu";

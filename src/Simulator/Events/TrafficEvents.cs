@@ -24,6 +24,7 @@ internal static class TrafficEvents
         OfWorker("tunnel-lost", NetworkFault.LostTunnel, "loses its WireGuard device").OnlyIf(IsEncrypted),
         OfWorker("small-mtu", NetworkFault.SmallMtu, "gets a small MTU"),
         OfWorker("service-rules-lost", NetworkFault.LostServiceRules, "loses the rules of kube-proxy"),
+        OfWorker("pods-masqueraded", NetworkFault.MasqueradedPods, "masquerades the traffic between pods").OnlyIf(HasFlannel),
         OfCoreDns("dns-typo", "configmaps", Mistype, "A person mistypes the domain in the Corefile."),
         OfCoreDns("dns-stopped", "deployments", dns => dns.Make("spec")["replicas"] = 0, "A person scales CoreDNS to 0."),
         new("blackhole-route", DiscardDnsServer) { Steps = 1, Related = Rollouts },
@@ -47,6 +48,8 @@ internal static class TrafficEvents
             return $"'{node.Name}' {happens}.";
         }
     }
+
+    private static bool HasFlannel(Scene scene) => scene.Plan.Spec.Network.IsFlannel();
 
     private static bool IsEncrypted(Scene scene) => scene.World.Nodes().All(node => node.Machine.Network.WireGuard.DropsPlainText);
 

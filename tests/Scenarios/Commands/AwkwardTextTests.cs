@@ -73,6 +73,41 @@ public sealed class AwkwardTextTests
         (await stage.RunPlainAsync("runs", "show", run)).Output.ShouldContain(failure, Case.Sensitive);
     }
 
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public async Task The_texts_of_a_notification_come_back_unchanged(int seed)
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        using var receiver = new Receiver(stage);
+        (await stage.PipeAsync(receiver.Url, "notifications", "add", "hook", "--kind", "webhook")).ShouldSucceed();
+        var random = new Random(seed);
+        var (subject, message) = (Text(random), Text(random));
+        await PublishAsync(stage, "mine", "Text", Step("Notify", new { subject, message }));
+
+        (await stage.RunPlainAsync(Run)).ShouldSucceed();
+
+        var notice = JsonNode.Parse((await receiver.NextAsync()).Body)!;
+        ($"{notice["subject"]}", $"{notice["message"]}").ShouldBe((subject, message));
+    }
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public async Task The_texts_of_a_spec_come_back_unchanged_and_reach_the_node(int seed)
+    {
+        await using var stage = new Stage();
+        var random = new Random(seed);
+        var (content, comment, wrong) = (Text(random), Text(random), Text(random));
+        var spec = $"# {comment}\nmasters: {{ count: 1 }}\nworkers: {{ count: 1, files: [{{ path: /etc/note, content: {JsonSerializer.Serialize(content)} }}] }}\n";
+
+        (await stage.RunPlainAsync("bootstrap", "demo", "--spec", stage.Write(spec))).ShouldSucceed();
+        var refused = await stage.RunPlainAsync("plan", "demo", "--spec", stage.Write($"{spec}zone: {JsonSerializer.Serialize(wrong)}"));
+
+        (await stage.RunPlainAsync("spec", "demo")).Output.ShouldContain(comment, Case.Sensitive);
+        (await stage.MachineAsync("demo-worker-1")).Disk.ReadText("/etc/note").ShouldBe(content);
+        refused.Errors.ShouldContain(wrong, Case.Sensitive);
+    }
+
     [Fact]
     public async Task A_shell_gives_each_argument_of_a_printed_command_back_unchanged()
     {

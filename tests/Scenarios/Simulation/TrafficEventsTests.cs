@@ -14,8 +14,8 @@ public sealed class TrafficEventsTests
     [Fact]
     [Trait("Needs", "time")]
     public Task Each_fault_gets_its_cause_and_a_remedy_that_helps() => PlayAsync(
-        "routes-lost; vxlan-dropped; small-mtu; service-rules-lost; dns-typo; dns-stopped",
-        "restart flanneld", "iptables -t raw -D", "mtu 1500", "crictl stopp", "masterplan bootstrap");
+        "routes-lost; vxlan-dropped; small-mtu; service-rules-lost; pods-masqueraded; dns-typo; dns-stopped",
+        "restart flanneld", "iptables -t raw -D", "mtu 1500", "crictl stopp", "iptables -t nat -D", "masterplan bootstrap");
 
     [Fact]
     [Trait("Length", "long")]

@@ -52,6 +52,12 @@ internal static class ModelFaults
         },
         Rule("dns-over-tcp-dropped", Place.Worker, "-i cni0 -p tcp --dport 53 -j DROP", "dns"),
         Rule("udp-of-pods-dropped", Place.Worker, "-i cni0 -p udp ! --dport 53 ! --sport 53 -j DROP", "pod-network"),
+        new("pods-masqueraded", Place.Worker, "pod-network")
+        {
+            Break = "iptables -t nat -I POSTROUTING -o flannel.1 -j MASQUERADE",
+            Evidence = "without NAT",
+            Undo = "iptables -t nat -D POSTROUTING -o flannel.1 -j MASQUERADE",
+        },
         new("node-port-dropped", Place.Worker, "node-port")
         {
             Break = "iptables -t raw -I OUTPUT -p tcp --dport 30999 -j DROP",

@@ -71,6 +71,10 @@ internal sealed record Condition(string Key, string Part, string? Node = null)
     [JsonIgnore]
     public IReadOnlyList<string> Nodes { get => field ?? (Node is null ? [] : [Node]); init; }
 
+    /// <summary>The webhook that refuses requests, if that is the fault.</summary>
+    [JsonIgnore]
+    public string? Webhook { get; init; }
+
     /// <summary>Only a workload has it: the number of its available pods.</summary>
     [JsonIgnore]
     public long? Available { get; init; }

@@ -46,7 +46,7 @@ internal sealed class ExtensionRule : IHealthRule
     private static Condition OfWebhook(WebhookFault webhook, string cluster)
     {
         var repair = Remedy.Work(Remedy.WebhookDown, "Repair or delete the webhook.");
-        var condition = new Condition($"webhook/{webhook.Name}", "webhook") { Remedies = [repair] };
+        var condition = new Condition($"webhook/{webhook.Name}", "webhook") { Remedies = [repair], Webhook = webhook.Name };
         if (!webhook.IsRelaxed)
             return condition.Fails("A webhook refuses requests", webhook.Text);
 

@@ -1,6 +1,7 @@
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Health.Usage;
+using Masterplan.Activities.Kubernetes.Admission;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Steps;
@@ -25,10 +26,7 @@ internal sealed class UsageFaults(ClusterSnapshot snapshot, TrafficPath path, Co
         HostPort => ByHand("A host port does not answer", "Delete the pod, so that its successor gets new rules for its host port."),
         Route => Restore("Ingress does not route", "the controller's class, role and settings"),
         Outbound => OfOutbound(),
-        Creation => ByHand(
-            "New workloads are refused",
-            "Remove the cause that the error names, such as an admission webhook that fails.",
-            Remedy.WebhookDown),
+        Creation => OfCreation(),
         OutsideName => OfOutsideName(),
         Write or Policy or Conversion or Extension => OfDependentKind(),
         Leader => ByHand(
@@ -84,6 +82,12 @@ internal sealed class UsageFaults(ClusterSnapshot snapshot, TrafficPath path, Co
             "An extension cannot be read",
             $"Repair the APIService or CustomResourceDefinition '{path.To}', or the backend that serves it."),
     };
+
+    private Condition OfCreation()
+    {
+        const string Work = "Remove the cause that the error names, such as an admission webhook that fails.";
+        return ByHand("New workloads are refused", Work, Remedy.WebhookDown) with { Webhook = Refusals.WebhookIn(path.Detail) };
+    }
 
     private Condition OfNodePort()
     {

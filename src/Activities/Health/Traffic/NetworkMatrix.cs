@@ -35,6 +35,9 @@ internal enum Destination
     OwnProbe,
     Loopback,
     NextProbes,
+
+    /// <summary>The same pods, but the path ends where it leaves the node. Cilium's packets bypass conntrack there.</summary>
+    TowardsNextProbes,
     NextPods,
     PodsAround,
     PodOnWorker,
@@ -67,6 +70,7 @@ internal sealed class NetworkMatrix(ClusterPlan plan, TrafficTargets targets)
         new(PathKinds.Ingress, Sender.Worker, IngressPort, TrafficParts.Ingress, "Ingress") { IsOfGate = true },
         new(PathKinds.Webhook, Sender.Master, PodOnWorker, PodNetwork, "Master to pod") { IsOfGate = true },
         new("pod-udp", Sender.Probe, NextProbes, PodNetwork, "Pod to pod over UDP"),
+        new("pod-source", Sender.Probe, TowardsNextProbes, PodNetwork, "Pod to pod without NAT"),
         new("loopback", Sender.Probe, Loopback, PodNetwork, "Pod to localhost"),
         new("pod-node", Sender.Probe, OwnNode, PodNetwork, "Pod to its node"),
         new("local-pod", Sender.Node, OwnProbe, PodNetwork, "Node to its pod over TCP"),
@@ -113,6 +117,8 @@ internal sealed class NetworkMatrix(ClusterPlan plan, TrafficTargets targets)
             OwnProbe when targets.HasProbe(node) => [ToPod(node)],
             Loopback => [new(node, node, kind, "127.0.0.1")],
             NextProbes => targets.PodsAround(node, 1).Where(targets.HasProbe).Select(ToPod),
+            TowardsNextProbes when spec.Network.IsFlannel() =>
+                targets.PodsAround(node, 1).Where(targets.HasProbe).Take(1).Select(other => ToPod(other) with { To = node }),
             NextPods => targets.PodsAround(node, 1).Select(ToPod),
             PodsAround => targets.PodsAround(node, Neighbours).Select(ToPod),
             PodOnWorker => targets.Nodes.Where(other => targets.IsWorker(other) && targets.PodOn(other) is not null).Take(1).Select(ToPod),

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Health.Findings;
+using Masterplan.Activities.Kubernetes.Admission;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Notifications;
 using Masterplan.Activities.Specs;
@@ -29,7 +30,7 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading, Po
     public static Condition NoAdmission(TrafficPath path)
     {
         const string Work = "Repair or delete the admission webhook or policy that refuses pods.";
-        return SubjectOf(path)
+        return (SubjectOf(path) with { Webhook = Refusals.WebhookIn(path.Detail) })
             .Fails("New pods are refused", $"The admission of a new pod in '{path.To}' fails: {path.Detail.TrimEnd('.')}.")
             .Advise(Work, Remedy.Work(Remedy.WebhookDown, Work));
     }
@@ -283,7 +284,7 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading, Po
 
     private Condition Firewall(Condition fault, IReadOnlyList<string> rules)
     {
-        var explained = Because(fault, "During the test, iptables rules on this node dropped or untracked packets.");
+        var explained = Because(fault, "During the test, iptables rules on this node dropped, untracked or translated packets.");
         var commands = rules.Select(rule => rule.Split(' ', 2)).Select(rule => On(fault.Node!, $"iptables -t {rule[0]} -D {rule[^1]}"));
         return AdviseDeletion(explained, "rules", rules, commands);
     }
@@ -300,7 +301,7 @@ internal sealed class TrafficFaults(ClusterPlan plan, TrafficReading reading, Po
         if (!items.All(item => item.All(letter => char.IsAsciiLetterOrDigit(letter) || " -_.,:/!".Contains(letter))))
         {
             var quoted = Names(items.Select(item => $"'{item}'"));
-            return fault.Advise($"Delete {quoted}.", Remedy.Work(Remedy.Always, $"Delete the node's {kind} that drop the packets."));
+            return fault.Advise($"Delete {quoted}.", Remedy.Work(Remedy.Always, $"Delete the node's {kind} that harm the packets."));
         }
 
         var listed = HintedText.Join(" and ", commands.Select(Hint.Of));

@@ -150,7 +150,7 @@ internal sealed record NodeNetwork
     /// <summary>The folders below net/ipv4/conf in which forwarding is off.</summary>
     public IReadOnlyList<string> NotForwarding { get; init; } = [];
 
-    /// <summary>The iptables rules that dropped or untracked packets during failing tests, as in "raw PREROUTING -j DROP".</summary>
+    /// <summary>The iptables rules that harmed packets during failing tests, as in "raw PREROUTING -j DROP".</summary>
     public IReadOnlyList<string> DroppingRules { get; init; } = [];
 
     /// <summary>The routes that reject the address of a failing test, as in "blackhole 10.244.4.8/29".</summary>

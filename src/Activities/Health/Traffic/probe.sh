@@ -33,6 +33,7 @@ control() {
         timeout) gives 0 '^works$' "$BASH" -c 'echo works' ;;
         grep) gives 0 '^/proc/self/status$' grep -ls '^Na[m_]e' /proc/self/status ;;
         ip) gives 0 'lo: .* mtu [0-9]' ip -o link show lo ;;
+        conntrack) gives 0 '^[0-9]+$' conntrack -C ;;
         nsenter) gives 0 '^works$' nsenter --net=/proc/self/ns/net "$BASH" -c 'echo works' ;;
         socat) gives 1 refused "${@:2}" socat -u /dev/null TCP4:127.0.0.1:9,connect-timeout=2 ;;
         ping) gives 0 ' 1 received' "${@:2}" ping -n -q -c 1 -W 2 -s 1400 127.0.0.1 ;;
@@ -131,6 +132,17 @@ reaches_over_udp() {
     return $((result ? result : 1))
 }
 
+# The node's conntrack entry of a datagram shows its source on the way. Whether datagrams arrive is another test.
+keeps_source() {
+    local port=$((10000 + RANDOM % 20000))
+    needs socat || return
+    send socat none "${@:2}" socat -u - "UDP4:$1:9,sourceport=$port" <<<probe >/dev/null
+    send conntrack none conntrack -L --src-nat -p udp --orig-src "$pod_address" --orig-dst "$1" --orig-port-src "$port" || return
+    [[ $output =~ src=$1\ dst=([^ ]+) ]] || return 0
+    echo "the source becomes ${BASH_REMATCH[1]}"
+    return 1
+}
+
 pings() {
     send ping 1 "${@:2}" ping -n -q -c 1 -W "$seconds" -s "${payload:-56}" "$1"
 }
@@ -208,7 +220,7 @@ run_test() {
     local address=${1#*,} output code result
     address=${address%,*}
     case ${1%%,*} in
-        pod | pod-udp | pod-node | loopback | hairpin | real-pod | full-size | api | dns | dns-tcp | each-dns | outbound)
+        pod | pod-udp | pod-source | pod-node | loopback | hairpin | real-pod | full-size | api | dns | dns-tcp | each-dns | outbound)
             needs "${pod_programs[@]}" || return
             ;;
     esac
@@ -225,6 +237,7 @@ run_test() {
         own-pod) is_attached "$address" ;;
         full-size) pings_at_full_size "$address" "${in_pod[@]}" ;;
         pod-udp) reaches_over_udp "$address" "${in_pod[@]}" ;;
+        pod-source) keeps_source "$address" "${in_pod[@]}" ;;
         node-pod-udp) reaches_over_udp "$address" ;;
         loopback | hairpin) reaches "$address" 9 "${in_pod[@]}" ;;
         webhook | new-endpoint | local-pod | node-pod) reaches "$address" 9 ;;
@@ -259,10 +272,12 @@ retry() {
     echo "$1 $best"
 }
 
-# Each line has the rule's counters, its table and the rule. Those of the cluster's own programs are left out.
+# Takes the failed tests. Each line has the rule's counters, its table and the rule. Those of the cluster's own programs are left out.
 dropping_rules() {
-    iptables-save -c | awk '/^\*/ { table = substr($0, 2) }
-        /-j (DROP|REJECT|NOTRACK|CT --notrack)/ && !/KUBE-|CILIUM|masterplan-wg-|169\.254\.169\.254/ { $2 = table; print }'
+    local targets='DROP|REJECT|NOTRACK|CT --notrack'
+    [[ $* == *pod-source,* ]] && targets+='|MASQUERADE|SNAT'
+    iptables-save -c | awk -v "harms=-j ($targets)" '/^\*/ { table = substr($0, 2) }
+        $0 ~ harms && !/KUBE-|CILIUM|FLANNEL-|CNI-|masterplan-wg-|169\.254\.169\.254/ { $2 = table; print }'
 }
 
 # Takes the failed tests.
@@ -304,7 +319,7 @@ main() {
     local test result rules failed=()
     local -A started
     prove timeout
-    prove grep ip nsenter
+    prove grep ip nsenter conntrack
     [[ $pod_uid ]] && find_pod
     prove_timed
     for test; do
@@ -322,12 +337,12 @@ main() {
     done
     ((${#failed[@]})) || return 0
 
-    rules=$(dropping_rules)
+    rules=$(dropping_rules "${failed[@]}")
     for test in "${failed[@]}"; do
         retry "$test" &
     done
     wait
-    dropping_rules | grep -vxF "$rules" | sed 's/^[^ ]*/drops/'
+    dropping_rules "${failed[@]}" | grep -vxF "$rules" | sed 's/^[^ ]*/drops/'
     rejecting_routes "${failed[@]}"
     prove_timed
     [[ $(connects 127.0.0.1 10256) != *refused* ]] || echo "kube-proxy stopped"

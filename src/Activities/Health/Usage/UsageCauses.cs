@@ -59,7 +59,7 @@ internal static class UsageCauses
     private static bool BreaksBackend(Condition fault, Condition effect) => fault.Part switch
     {
         "webhook" or Creation or TrafficParts.Admission =>
-            effect.Part == Write && fault.Cause.Split('\'', '"').Contains(effect.Key.Split('/')[^1]),
+            effect.Part == Write && fault.Webhook == effect.Key.Split('/')[^1],
         "etcd" => fault.Node is null,
         _ => OfNetwork.Contains(fault.Part) || fault.Part == StaticPods.KubeProxy,
     };

@@ -25,6 +25,16 @@ internal static partial class Refusals
         return Malfunction().IsMatch(reason) && !lacksField ? denial.Groups["policy"].Value : null;
     }
 
+    /// <summary>The webhook that an error of the API server names, or null.</summary>
+    public static string? WebhookIn(string text)
+    {
+        var named = Webhook().Match(text);
+        return named.Success ? named.Groups["name"].Value : null;
+    }
+
+    [GeneratedRegex("webhook \"(?<name>[^\"]+)\"")]
+    private static partial Regex Webhook();
+
     [GeneratedRegex("denied|violates PodSecurity|(exceeded|failed) quota|(maximum|minimum|max limit to request ratio).* per ")]
     private static partial Regex Decision();
 

@@ -64,6 +64,7 @@ internal static class NodePrograms
     private static readonly FlatcarPackage Iproute = new("sys-apps/iproute2", "6.19.0", "`elf -berkdb`");
     private static readonly FlatcarPackage Iptables =
         new("net-firewall/iptables", "1.8.13", "`nftables`; the backend is `xtables-nft-multi`");
+    private static readonly FlatcarPackage Conntrack = new("net-firewall/conntrack-tools", "1.4.9");
     private static readonly FlatcarPackage WireGuard = new("net-vpn/wireguard-tools", "1.0.20250521", "`wg-quick`");
     private static readonly FlatcarPackage UtilLinux =
         new("sys-apps/util-linux", "2.41.4", "`cryptsetup -su -python`; `--disable-libmount-mountfd-support`");
@@ -218,6 +219,8 @@ internal static class NodePrograms
             .TriedBy("/usr/sbin/iptables --wait --table mangle --list-rules FORWARD", "-P FORWARD"),
         Useful("iptables-save", Iptables, "`-c`", "a firewall rule that drops traffic is not named")
             .TriedBy("iptables-save -c >/dev/null && echo works", "works$"),
+        Useful("conntrack", Conntrack, "`-C`, `-L` with `--src-nat`", "the source address of traffic between pods cannot be tested")
+            .TriedBy("conntrack -C", "^[0-9]+$"),
         OfTunnel("iptables-restore", Iptables, "`--wait`, `--noflush`, the target `TCPMSS`")
             .TriedBy("iptables-restore --version", "iptables-restore"),
         OfTunnel("wg", WireGuard, "`genkey`, `show`, `set`")

@@ -32,6 +32,9 @@ public enum NetworkFault
 
     /// <summary>The bridge returns no packet to the pod that has sent it.</summary>
     NoHairpin,
+
+    /// <summary>A rule gives all packets of pods the node's address, also those for other pods.</summary>
+    MasqueradedPods,
 }
 
 /// <summary>One machine's part of the data plane. Unlike on a real node, routes and rules end with the program that wrote them.</summary>
@@ -174,6 +177,9 @@ public sealed class NetworkStack(SimulatedMachine machine)
                 return Ok();
             case ["iptables", "-t", "raw", "-I" or "-A" or "-D", "PREROUTING", .., var port, "-j", "DROP"] when port == $"{VxlanPort}":
                 Set(NetworkFault.DroppedVxlan, !argv.Contains("-D"));
+                return Ok();
+            case ["iptables", "-t", "nat", "-I" or "-D", "POSTROUTING", "-j", "MASQUERADE"]:
+                Set(NetworkFault.MasqueradedPods, !argv.Contains("-D"));
                 return Ok();
             case ["ip", "route", "add", "blackhole", var range] when IPNetwork.TryParse(range, out _):
                 Blackhole = range;

@@ -41,6 +41,8 @@ internal sealed class ProbeCommand(SimulatedMachine machine, string podUid, stri
             return "1";
         if (test is ["route", var worker, _])
             return Route(worker);
+        if (test is ["pod-source", ..])
+            return Stack.Has(NetworkFault.MasqueradedPods) ? "1\ndrops nat POSTROUTING -j MASQUERADE" : "0";
         if (Stack.Discards(test[1]))
             return $"1\nrejects blackhole {Stack.Blackhole}";
 
@@ -71,6 +73,7 @@ internal sealed class ProbeCommand(SimulatedMachine machine, string podUid, stri
             "pod" => [.. toEnter, "ping", "socat"],
             "real-pod" => [.. toEnter, "ping"],
             "pod-udp" or "loopback" or "hairpin" => [.. toEnter, "socat"],
+            "pod-source" => [.. toEnter, "socat", "conntrack"],
             "own-pod" => ["ping"],
             "full-size" => [.. toEnter, "ip", "ping"],
             "api" or "outbound" or "pod-node" => [.. toEnter, "curl"],

@@ -158,6 +158,20 @@ public sealed class ProbeScriptTests : IDisposable
         (path.Result, path.IsUnknown).ShouldBe((result, false));
     }
 
+    [Theory]
+    [InlineData("", "works", "")]
+    [InlineData("udp 17 29 src=10.0.0.3 dst=10.0.0.2 sport=10001 dport=9 [UNREPLIED] src=10.0.0.2 dst=10.0.0.1 sport=9 dport=10001",
+        "fails", "the source becomes 10.0.0.1")]
+    public async Task A_packet_between_pods_must_keep_its_source_address(string entry, string result, string detail)
+    {
+        _node.Write("conntrack", $"case $1 in -C) echo 12 ;; *) echo '{entry}'; echo 'flow entries have been shown.' >&2 ;; esac");
+        _node.Write("grep", "case \"$*\" in *Na*) echo /proc/self/status ;; *) echo /proc/1/cgroup ;; esac");
+
+        var path = (await ProbeAsync(["pod-source"], pod: "1234")).Paths.ShouldHaveSingleItem().Path;
+
+        (path.Result, path.Detail).ShouldBe((result, detail));
+    }
+
     [Fact]
     public async Task Routes_that_reject_a_failing_address_and_a_lack_of_source_ports_are_evidence()
     {
