@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Security.Cryptography;
-using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Bench.Bootstrap;
 using Masterplan.Bench.Reports;

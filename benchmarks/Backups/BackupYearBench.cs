@@ -1,8 +1,7 @@
 using System.CommandLine;
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
 using Masterplan.Bench.Reports;
 using Masterplan.Host.Commands;
 using Masterplan.Operations.Clusters.Bootstrap;

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Diagnostics;
-using Masterplan.Activities.KeyRings;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Certificates.KeyRings;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Bench.Bootstrap;
 using Masterplan.Bench.Reports;
 using Masterplan.Operations.Setup;

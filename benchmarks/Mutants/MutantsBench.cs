@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Bench.Bootstrap;
 using Masterplan.Bench.Reports;
 using Masterplan.Host.Commands;

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
-using Masterplan.Activities.Pki;
+using Masterplan.Activities.Certificates.Keys;
 using Masterplan.Bench.Reports;
 
 namespace Masterplan.Bench.Pki;

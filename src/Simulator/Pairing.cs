@@ -1,4 +1,4 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Backups;
 using Masterplan.Operations.Clusters.Certificates;

@@ -1,10 +1,11 @@
-using Masterplan.Activities.Apply;
-using Masterplan.Activities.Approvals;
-using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Clusters.Apply;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Health;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Runbooks;
+using Masterplan.Activities.Safeguards.Approvals;
+using Masterplan.Activities.Safeguards.Coordination;
 using Masterplan.Activities.Upgrades;
+using Masterplan.Activities.Workflows.Runbooks;
 using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Simulator.Events;

@@ -1,6 +1,5 @@
 using System.Text.Json;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Exoscale;
 using Masterplan.Exoscale.Operations;
 using Masterplan.Lab.Linux;

@@ -1,12 +1,12 @@
 using System.Collections.Concurrent;
-using Masterplan.Activities.Backups;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.ControlPlane.Etcd;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Microsoft.AspNetCore.DataProtection;
 
-namespace Masterplan.Activities.Etcd.Backups;
+namespace Masterplan.Activities.Backups;
 
 // The manifest is written last and removed first, so a backup with a manifest is complete.
 public sealed class BackupCopies(

@@ -1,6 +1,8 @@
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Backups;
 

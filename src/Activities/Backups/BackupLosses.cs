@@ -1,8 +1,6 @@
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Backups;
 

@@ -1,5 +1,4 @@
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 
 namespace Masterplan.Activities.Backups;
 

@@ -1,5 +1,6 @@
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Activities.Backups;

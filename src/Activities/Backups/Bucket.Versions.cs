@@ -1,9 +1,8 @@
 using System.Net;
 using Amazon.Runtime;
 using Amazon.S3.Model;
-using Masterplan.Activities.Backups;
 
-namespace Masterplan.Activities.Etcd.Backups;
+namespace Masterplan.Activities.Backups;
 
 // Requests that a server may lack, and that a key's policy or a lock may refuse.
 public sealed partial class Bucket

@@ -4,12 +4,12 @@ using System.Text.RegularExpressions;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
-using Masterplan.Activities.Backups;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Workflows.Steps;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Activities.Etcd.Backups;
+namespace Masterplan.Activities.Backups;
 
 public sealed partial class Bucket : IDisposable
 {
@@ -259,14 +259,6 @@ public sealed record BucketAddress(Uri Endpoint, string Name, bool IsRehearsal =
     }
 
     public override string ToString() => $"{Endpoint}{Name}/{Folder}".TrimEnd('/');
-}
-
-public sealed record BucketKey(string Id, string Secret)
-{
-    public const string IdSetting = "MASTERPLAN_BUCKET_KEY";
-    public const string SecretSetting = "MASTERPLAN_BUCKET_SECRET";
-
-    public override string ToString() => $"key '{Id}'";
 }
 
 public sealed class BucketException(string message, bool isTransient, Exception? inner = null)

@@ -1,6 +1,5 @@
 using Amazon.Runtime;
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Backups;
 

@@ -1,9 +1,7 @@
-using Masterplan.Activities.Backups;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Etcd.Backups;
+namespace Masterplan.Activities.Backups;
 
 [Activity("Masterplan", "etcd", "Finds a backup by its id, or the newest one.", DisplayName = "Choose backup")]
 public sealed class ChooseBackup : ClusterActivity, IPreviewed

@@ -1,7 +1,7 @@
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Connections;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Backups;
 

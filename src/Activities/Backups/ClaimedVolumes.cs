@@ -1,8 +1,6 @@
-using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Exoscale.BlockStorage;
 
 namespace Masterplan.Activities.Backups;

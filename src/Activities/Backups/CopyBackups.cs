@@ -1,9 +1,8 @@
-using Masterplan.Activities.Backups;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Etcd.Backups;
+namespace Masterplan.Activities.Backups;
 
 [Activity("Masterplan", "etcd",
     "Copies new backups, encrypted, to the bucket that the spec names. "

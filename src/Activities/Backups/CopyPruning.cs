@@ -1,5 +1,4 @@
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 
 namespace Masterplan.Activities.Backups;
 

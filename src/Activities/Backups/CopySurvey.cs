@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Backups;
 

@@ -1,12 +1,12 @@
 using System.IO.Compression;
 using System.Text.Json.Serialization;
-using Masterplan.Activities.Backups;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.ControlPlane.Etcd;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Etcd.Backups;
+namespace Masterplan.Activities.Backups;
 
 /// <summary>Snapshots contain users' data, so they are in the secret store, compressed and in small parts.</summary>
 public sealed class EtcdBackups(IDbContextFactory<ClusterDatabase> databases, ISecretStore secrets, TimeProvider clock)

@@ -1,6 +1,5 @@
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Backups;
 

@@ -1,8 +1,8 @@
-using Masterplan.Activities.Backups;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Etcd.Backups;
+namespace Masterplan.Activities.Backups;
 
 [Activity("Masterplan", "etcd",
     "Finds the clusters whose last backup is older than their spec allows. "

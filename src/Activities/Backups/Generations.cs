@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Exoscale;
 
 namespace Masterplan.Activities.Backups;

@@ -1,7 +1,7 @@
-using Masterplan.Activities.Hooks;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Hooks;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Backups;
 

@@ -1,7 +1,7 @@
 using k8s.Models;
-using Masterplan.Activities.Applications;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Kubernetes.Applications;
+using Masterplan.Activities.Kubernetes.Marks;
 
 namespace Masterplan.Activities.Backups;
 

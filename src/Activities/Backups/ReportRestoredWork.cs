@@ -1,10 +1,8 @@
-using Masterplan.Activities.Backups;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Recovery;
+namespace Masterplan.Activities.Backups;
 
 [Activity("Masterplan", "Recovery",
     "After a restore, warns of unfinished Jobs, returned cordons, and PVCs whose volumes are gone.",

@@ -1,11 +1,12 @@
-using Masterplan.Activities.Driver;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Nodes.Driver;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Nodes;
+namespace Masterplan.Activities.Backups;
 
 [Activity("Masterplan", "Nodes",
     "Restarts flanneld and the kubelet of every node once, which then register again. Containers continue.",

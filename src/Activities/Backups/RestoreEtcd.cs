@@ -1,12 +1,13 @@
-using Masterplan.Activities.Backups;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.ControlPlane.Masters;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Etcd.Backups;
+namespace Masterplan.Activities.Backups;
 
 [Activity("Masterplan", "etcd",
     "Ends the control planes and etcd members of all masters at once, and replaces etcd's data with the staged data. "

@@ -1,11 +1,12 @@
-using Masterplan.Activities.Backups;
+using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Exoscale.BlockStorage;
 
-namespace Masterplan.Activities.Cloud;
+namespace Masterplan.Activities.Backups;
 
 /// <summary>The volume driver detaches a volume only if a VolumeAttachment is deleted. A restore loses those that are newer than the
 /// backup.</summary>

@@ -1,5 +1,3 @@
-using Masterplan.Activities.Etcd.Backups;
-
 namespace Masterplan.Activities.Backups;
 
 /// <summary>The result of a backup for one claim. A snapshot has a problem if its command failed.</summary>

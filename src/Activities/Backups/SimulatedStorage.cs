@@ -1,5 +1,4 @@
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Backups;
 

@@ -1,7 +1,5 @@
 using System.Buffers;
-using Masterplan.Activities.Etcd;
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.ControlPlane.Etcd;
 using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
 

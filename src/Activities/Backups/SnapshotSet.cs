@@ -1,9 +1,8 @@
 using System.Collections.Concurrent;
 using Masterplan.Activities.Cloud;
-using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Exoscale;
 using Masterplan.Exoscale.Operations;
 

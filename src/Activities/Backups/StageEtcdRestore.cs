@@ -1,11 +1,11 @@
-using Masterplan.Activities.Backups;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Etcd.Backups;
+namespace Masterplan.Activities.Backups;
 
 [Activity("Masterplan", "etcd",
     "Builds the data of both etcd clusters from a backup, beside the current data of every master. Nothing is stopped.",

@@ -1,12 +1,10 @@
-using Masterplan.Activities.Backups;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Etcd.Backups;
+namespace Masterplan.Activities.Backups;
 
 // A member with data asks its peers for their hashes before it answers them (etcd, InitialCorruptCheck).
 // Members that start together therefore wait 27 s for each peer. The port of the metrics opens after this check.

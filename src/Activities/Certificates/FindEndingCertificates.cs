@@ -1,7 +1,8 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Lifecycle;
+namespace Masterplan.Activities.Certificates;
 
 [Activity("Masterplan", "Certificates",
     "Finds the clusters whose certificates are due for renewal: in the masters' maintenance window, or at any time in the last week. "

@@ -1,10 +1,10 @@
+using Masterplan.Activities.Certificates.Keys;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Pki;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Lifecycle;
+namespace Masterplan.Activities.Certificates;
 
 [Activity("Masterplan", "Certificates",
     "Issues the certificates of a node, or those of the administrators. Keeps certificates that are valid and correct.",

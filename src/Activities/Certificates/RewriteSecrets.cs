@@ -1,8 +1,9 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Kubernetes;
+namespace Masterplan.Activities.Certificates;
 
 [Activity("Masterplan", "Kubernetes",
     "Writes every Secret again unchanged, so that the API server encrypts it with the current key.",

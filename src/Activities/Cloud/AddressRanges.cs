@@ -1,7 +1,7 @@
 using System.Net;
 using System.Numerics;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale.PrivateNetworks;
 
 namespace Masterplan.Activities.Cloud;

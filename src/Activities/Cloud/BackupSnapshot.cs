@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Exoscale.BlockStorage;
 
 namespace Masterplan.Activities.Cloud;

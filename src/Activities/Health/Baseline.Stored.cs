@@ -1,6 +1,7 @@
-using Masterplan.Activities.AddOns;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Health.Findings;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Health;
 

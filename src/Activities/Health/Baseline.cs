@@ -1,6 +1,6 @@
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Traffic;
-using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Health;
 

@@ -1,6 +1,8 @@
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Kubernetes.Ingress;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Exoscale.ElasticIps;
 using Masterplan.Exoscale.Instances;
 using Masterplan.Exoscale.SecurityGroups;

@@ -3,8 +3,8 @@ using Masterplan.Activities.Health.Usage;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Kubernetes.Admission;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Health;
 

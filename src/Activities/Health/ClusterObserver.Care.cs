@@ -1,9 +1,7 @@
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Certificates.Rotation;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Rotation;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Health;
 

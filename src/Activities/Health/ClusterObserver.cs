@@ -1,12 +1,13 @@
 using k8s.Models;
 using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Health.Usage;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Reboots;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Nodes.Reboots;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Health;
 

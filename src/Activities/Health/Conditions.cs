@@ -2,8 +2,7 @@ using System.Reflection;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Usage;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Safeguards.Reservations;
 
 namespace Masterplan.Activities.Health;
 

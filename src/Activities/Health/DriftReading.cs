@@ -1,11 +1,10 @@
 using k8s.Models;
-using Masterplan.Activities.AddOns;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health.Usage;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Health;
 

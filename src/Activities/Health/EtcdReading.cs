@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
-using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.ControlPlane.Etcd;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Nodes.Programs;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Health;
 

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Traffic;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Health;
 

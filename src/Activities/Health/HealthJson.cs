@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 using Masterplan.Activities.Health.Findings;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Health;
 

@@ -1,7 +1,7 @@
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Health;
 

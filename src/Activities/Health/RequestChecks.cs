@@ -1,10 +1,9 @@
 using System.Net.Http.Headers;
-using Masterplan.Activities.Applications;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Kubernetes.Applications;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Health;
 

@@ -2,8 +2,9 @@ using k8s.Models;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Health;
 

@@ -1,5 +1,6 @@
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Nodes.WireGuard;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Health;
 

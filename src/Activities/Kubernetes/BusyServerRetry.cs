@@ -1,5 +1,5 @@
 using System.Net;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Kubernetes;
 

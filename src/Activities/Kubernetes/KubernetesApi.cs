@@ -3,8 +3,8 @@ using System.Net.Http.Headers;
 using System.Runtime.CompilerServices;
 using k8s;
 using k8s.Models;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Kubernetes;
 
@@ -355,7 +355,7 @@ public sealed class KubernetesApi(string server, HttpClient http) : IDisposable
         return response.IsSuccessStatusCode
             ? text
             : throw new KubernetesException($"{what} at {Server} failed with status {(int)response.StatusCode}: {Message(text)}",
-                Steps.Transience.IsTransient(response.StatusCode))
+                Workflows.Steps.Transience.IsTransient(response.StatusCode))
             {
                 Answer = (response.StatusCode, Message(text)),
             };

@@ -1,7 +1,6 @@
-using Masterplan.Activities.Etcd;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.ControlPlane.Etcd;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Kubernetes;

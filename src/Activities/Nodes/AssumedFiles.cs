@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Masterplan.Activities.Nodes.Connections;
 
 namespace Masterplan.Activities.Nodes;
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Nodes.Connections;
 
 namespace Masterplan.Activities.Nodes;
 

@@ -1,6 +1,7 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Exoscale.Instances;
 
 namespace Masterplan.Activities.Nodes;

@@ -1,8 +1,9 @@
 using System.Collections.Concurrent;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Nodes;
 

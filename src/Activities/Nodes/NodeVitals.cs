@@ -1,3 +1,4 @@
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
 
 namespace Masterplan.Activities.Nodes;

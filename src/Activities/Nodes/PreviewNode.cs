@@ -1,4 +1,5 @@
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Nodes;
 

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Nodes;
 

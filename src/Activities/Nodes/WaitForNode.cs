@@ -1,10 +1,11 @@
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Nodes.Artifacts;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Nodes.FirstContact;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Nodes;

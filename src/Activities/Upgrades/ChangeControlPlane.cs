@@ -1,14 +1,14 @@
-using Masterplan.Activities.Driver;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.ControlPlane.Masters;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Masters;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Driver;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Upgrades;
 

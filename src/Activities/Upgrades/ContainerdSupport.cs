@@ -1,5 +1,5 @@
 using k8s.Models;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 
 namespace Masterplan.Activities.Upgrades;
 

@@ -1,12 +1,11 @@
-using Masterplan.Activities.Drains;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
-using Masterplan.Activities.Upgrades;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Nodes.Drains;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Kubernetes.Drain;
+namespace Masterplan.Activities.Upgrades;
 
 [Activity("Masterplan", "Kubernetes",
     "Drains a node without breaking a PodDisruptionBudget. Then replaces kube-proxy, its other static pods except etcd, and its kubelet. "

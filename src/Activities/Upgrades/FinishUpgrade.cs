@@ -1,11 +1,10 @@
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
-using Masterplan.Activities.Upgrades;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Lifecycle;
+namespace Masterplan.Activities.Upgrades;
 
 [Activity("Masterplan", "Clusters",
     "Records the new version, if every Ready node reports it. In a workflow of your own, a node without it fails the run.",

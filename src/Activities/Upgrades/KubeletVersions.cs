@@ -1,6 +1,6 @@
 using k8s.Models;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Upgrades;
 

@@ -1,9 +1,6 @@
-using Masterplan.Activities.Lifecycle;
-using Masterplan.Activities.Lifecycle.Settings;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Upgrades;
 

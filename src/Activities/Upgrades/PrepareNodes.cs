@@ -1,11 +1,12 @@
-using Masterplan.Activities.Driver;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Nodes.Driver;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Nodes;
+namespace Masterplan.Activities.Upgrades;
 
 [Activity("Masterplan", "Nodes",
     "Downloads the images and the kubelet of a version to all nodes while everything still runs.",

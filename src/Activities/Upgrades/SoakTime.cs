@@ -1,6 +1,6 @@
 using Masterplan.Runtime.Json;
 
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Upgrades;
 
 /// <summary>The duration of a soak, as 2d or 1h30m.</summary>
 public static class SoakTime

@@ -1,7 +1,8 @@
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Admission;
 
-namespace Masterplan.Activities.Kubernetes;
+namespace Masterplan.Activities.Upgrades;
 
 public static class UpgradeFindings
 {

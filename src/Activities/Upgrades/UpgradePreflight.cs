@@ -1,13 +1,12 @@
-using Masterplan.Activities.Interlocks;
-using Masterplan.Activities.Lifecycle.Settings;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Safeguards.Interlocks;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Lifecycle;
+namespace Masterplan.Activities.Upgrades;
 
 [Activity("Masterplan", "Clusters",
     "Checks whether an upgrade may start: "

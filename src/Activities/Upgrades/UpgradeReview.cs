@@ -1,17 +1,17 @@
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Drains;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Kubernetes.Workloads;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Nodes.Drains;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Activities.Lifecycle;
+namespace Masterplan.Activities.Upgrades;
 
 /// <summary>Reports on a snapshot and the drains before an upgrade, for the run and for `upgrade --check`.</summary>
 public sealed class UpgradeReview

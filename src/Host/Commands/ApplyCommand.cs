@@ -1,6 +1,6 @@
 using System.CommandLine.Parsing;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Apply;
 using Masterplan.Operations.Plans;

@@ -1,7 +1,6 @@
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Steps;
-using Masterplan.Activities.Undeletion;
+using Masterplan.Activities.Backups.Undeletion;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Backups;
 using Masterplan.Operations.Runs;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Backups;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Backups;
 using Masterplan.Operations.Clusters.Leaving;

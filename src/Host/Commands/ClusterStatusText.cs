@@ -1,4 +1,4 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Safeguards.Reservations;
 using Masterplan.Operations.Monitoring.Status;
 using Masterplan.Operations.Runs;
 using Masterplan.Operations.Setup;

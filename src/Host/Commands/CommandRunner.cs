@@ -1,4 +1,4 @@
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Host.Commands.Help;
 using Masterplan.Operations.Setup;
 

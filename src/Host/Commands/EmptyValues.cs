@@ -1,5 +1,5 @@
 using System.CommandLine.Parsing;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Host.Commands;
 

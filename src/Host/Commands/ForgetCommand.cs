@@ -1,4 +1,4 @@
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Clusters.Leaving;
 using Masterplan.Operations.Setup;
 using Masterplan.Server.Api;

@@ -1,6 +1,6 @@
 using System.Net.Http.Headers;
 using System.Runtime.ExceptionServices;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Setup;
 using Masterplan.Rehearsal.Processes;

@@ -1,5 +1,5 @@
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Health.Notifications;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Setup;
 using Masterplan.Server.Api;
 using Masterplan.Server.Exports;

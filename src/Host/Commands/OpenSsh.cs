@@ -1,6 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Monitoring.Nodes;
 using Masterplan.Operations.Setup;
 

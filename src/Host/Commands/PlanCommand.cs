@@ -1,5 +1,5 @@
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes.AddOns;
-using Masterplan.Activities.Specs;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Apply;
 using Masterplan.Operations.Plans;

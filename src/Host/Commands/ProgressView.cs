@@ -1,5 +1,5 @@
 using System.Text.Encodings.Web;
-using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Safeguards.Reservations;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Runs.Incidents;
 using Masterplan.Operations.Setup;

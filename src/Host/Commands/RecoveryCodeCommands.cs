@@ -1,5 +1,5 @@
-using Masterplan.Activities.KeyRings;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Certificates.KeyRings;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Setup;
 using Masterplan.Server.Exports;
 

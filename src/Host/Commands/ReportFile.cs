@@ -1,5 +1,5 @@
 using System.Text.Encodings.Web;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Clusters.Selftest;
 using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Definitions;

@@ -1,6 +1,6 @@
 using System.Net.ServerSentEvents;
 using System.Threading.Channels;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Plans;
 using Masterplan.Operations.Runs;

@@ -1,5 +1,5 @@
 using System.CommandLine.Completions;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Runs;
 using Masterplan.Operations.Setup;

@@ -1,6 +1,6 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Selftest;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Cloud.Selftest;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Bootstrap;
 using Masterplan.Operations.Clusters.Selftest;

@@ -1,5 +1,5 @@
 using System.Text.Encodings.Web;
-using Masterplan.Activities.Selftest;
+using Masterplan.Activities.Cloud.Selftest;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Selftest;
 using Masterplan.Operations.Setup;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Operations.Setup;
 using Masterplan.Operations.Workflows;
 using Masterplan.Simulator;

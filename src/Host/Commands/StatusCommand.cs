@@ -1,5 +1,5 @@
 using System.CommandLine.Completions;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Operations.Monitoring.Status;
 using Masterplan.Operations.Runs;
 using Masterplan.Operations.Setup;

@@ -1,5 +1,5 @@
 using System.CommandLine.Parsing;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Host.Commands.Help;
 using Masterplan.Operations.Setup;
 

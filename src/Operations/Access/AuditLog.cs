@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Runtime.Json;
 using Masterplan.Runtime.Store;
 using Microsoft.EntityFrameworkCore;

@@ -1,5 +1,5 @@
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Runtime.Json;
 using Microsoft.EntityFrameworkCore;
 

@@ -1,5 +1,5 @@
-using Masterplan.Activities.KeyRings;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Certificates.KeyRings;
+using Masterplan.Activities.Clusters.Records;
 
 namespace Masterplan.Operations.Access;
 

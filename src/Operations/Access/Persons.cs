@@ -1,4 +1,4 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Runtime.Json;
 using Microsoft.EntityFrameworkCore;
 

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Json;
 

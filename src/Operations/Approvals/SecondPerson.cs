@@ -1,5 +1,5 @@
-using Masterplan.Activities.Approvals;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Safeguards.Approvals;
 using Masterplan.Operations.Access;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Runs;

@@ -1,7 +1,7 @@
 using System.Reflection;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Rehearsal.Latencies;
 
 namespace Masterplan.Operations.Catalog;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Runtime.Authoring.State;
 
 namespace Masterplan.Operations.Catalog;

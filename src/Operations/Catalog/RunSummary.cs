@@ -1,7 +1,7 @@
-using Masterplan.Activities.Drills;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Backups.Drills;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Runs.Incidents;
 using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Authoring.State;

@@ -1,6 +1,6 @@
-using Masterplan.Activities.Hooks;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Hooks;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Schedules;
 using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Json;

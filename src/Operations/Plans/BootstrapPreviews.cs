@@ -1,11 +1,10 @@
+using Masterplan.Activities.Certificates.Keys;
+using Masterplan.Activities.Clusters.Plans;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Composition;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Lifecycle.Planning;
-using Masterplan.Activities.Pki;
-using Masterplan.Activities.Plans;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Bootstrap;
 using Masterplan.Operations.Setup;

@@ -1,6 +1,5 @@
-using Masterplan.Activities.Lifecycle.Planning;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Plans;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Operations.Setup;
 using Link = Masterplan.Operations.Plans.BootstrapPreview.Link;
 

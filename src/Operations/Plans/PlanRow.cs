@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Lifecycle.Planning;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Plans;
+using Masterplan.Activities.Clusters.Records;
 
 namespace Masterplan.Operations.Plans;
 

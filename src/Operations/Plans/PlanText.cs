@@ -1,4 +1,4 @@
-using Masterplan.Activities.Lifecycle.Planning;
+using Masterplan.Activities.Clusters.Plans;
 using Masterplan.Operations.Setup;
 
 namespace Masterplan.Operations.Plans;

@@ -1,6 +1,6 @@
-using Masterplan.Activities.Plans;
-using Masterplan.Activities.Runbooks;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Clusters.Plans;
+using Masterplan.Activities.Workflows.Runbooks;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Previews;

@@ -1,7 +1,7 @@
-using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Lifecycle.Planning;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Plans;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Nodes.Drains;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Operations.Catalog;
 
 namespace Masterplan.Operations.Plans;

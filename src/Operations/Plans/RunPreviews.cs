@@ -1,10 +1,9 @@
-using Masterplan.Activities.Approvals;
+using Masterplan.Activities.Clusters.Plans;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Composition;
-using Masterplan.Activities.Lifecycle.Planning;
-using Masterplan.Activities.Plans;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Safeguards.Approvals;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Bootstrap;
 using Masterplan.Operations.Runs.Reservations;

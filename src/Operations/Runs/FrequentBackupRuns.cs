@@ -1,5 +1,5 @@
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Runs;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Operations.Setup;
 
 namespace Masterplan.Operations.Runs;

@@ -1,6 +1,6 @@
-using Masterplan.Activities.Frames;
-using Masterplan.Activities.Runbooks;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Safeguards.Frames;
+using Masterplan.Activities.Workflows.Runbooks;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Runs.Incidents;
 using Masterplan.Runtime.Activities;

@@ -1,5 +1,5 @@
-using Masterplan.Activities.Runbooks;
-using Masterplan.Activities.Upgrades;
+using Masterplan.Activities.Safeguards.Coordination;
+using Masterplan.Activities.Workflows.Runbooks;
 using Masterplan.Operations.Runs.Incidents;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Authoring.Verdicts;

@@ -1,5 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Operations.Setup;
 

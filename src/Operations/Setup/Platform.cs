@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Microsoft.Win32.SafeHandles;
 
 namespace Masterplan.Operations.Setup;

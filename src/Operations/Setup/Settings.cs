@@ -1,6 +1,6 @@
 using Masterplan.Activities.Composition;
 using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Rehearsal.Nodes.Client;
 using Masterplan.Rehearsal.Processes;
 

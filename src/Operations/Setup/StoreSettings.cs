@@ -1,4 +1,4 @@
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Json;
 using Masterplan.Runtime.Store.Engines.Postgres;
 using Microsoft.Extensions.Configuration;

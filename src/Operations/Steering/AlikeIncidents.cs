@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Runs.Incidents;
 using Masterplan.Runtime.Authoring.State;
 

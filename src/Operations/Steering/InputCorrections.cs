@@ -1,5 +1,5 @@
-using Masterplan.Activities.Approvals;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Safeguards.Approvals;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Activities.Http;

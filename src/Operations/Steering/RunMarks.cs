@@ -1,5 +1,5 @@
 using Masterplan.Activities.Composition;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Setup;
 using Masterplan.Rehearsal.Latencies;
 using Masterplan.Rehearsal.Processes;

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Masterplan.Activities.Approvals;
+using Masterplan.Activities.Safeguards.Approvals;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Approvals;
 using Masterplan.Operations.Runs;

@@ -1,7 +1,7 @@
+using Masterplan.Activities.Backups.Drills;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Composition;
-using Masterplan.Activities.Drills;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Safeguards.Reservations;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Backups;
 using Masterplan.Operations.Runs;

@@ -1,6 +1,6 @@
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health.Findings;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Definitions;

@@ -1,5 +1,5 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Runbooks;
+using Masterplan.Activities.Workflows.Runbooks;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Operations.Workflows;

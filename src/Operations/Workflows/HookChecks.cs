@@ -1,7 +1,7 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Runbooks;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Safeguards.Coordination;
+using Masterplan.Activities.Workflows.Runbooks;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Operations.Workflows;

@@ -1,7 +1,7 @@
-using Masterplan.Activities.Approvals;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Runbooks;
-using Masterplan.Activities.Upgrades;
+using Masterplan.Activities.Health.Notifications;
+using Masterplan.Activities.Safeguards.Approvals;
+using Masterplan.Activities.Safeguards.Coordination;
+using Masterplan.Activities.Workflows.Runbooks;
 using Masterplan.Runtime.Activities;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Authoring;

@@ -1,9 +1,9 @@
-using Masterplan.Activities.AddOns;
-using Masterplan.Activities.Cloud;
-using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Prerequisites;
-using Masterplan.Activities.Runbooks;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Cloud.Provisioning;
+using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Nodes.Settings;
+using Masterplan.Activities.Safeguards.Prerequisites;
+using Masterplan.Activities.Workflows.Runbooks;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Operations.Workflows;

@@ -1,6 +1,7 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Runbooks;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Runbooks;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Definitions;
 

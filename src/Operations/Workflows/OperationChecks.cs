@@ -1,5 +1,5 @@
-using Masterplan.Activities.Steps;
-using Masterplan.Activities.Upgrades;
+using Masterplan.Activities.Safeguards.Coordination;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Json;
 

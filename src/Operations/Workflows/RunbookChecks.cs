@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Runbooks;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Runbooks;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Authoring;
 
@@ -55,7 +55,7 @@ internal sealed partial class RunbookChecks(JsonObject document, JsonObject step
             nameof(ForEachNode) => OfBody("node").Concat(OfLoop()).Concat(ReadingChecks.Of(step)),
             nameof(ForEachCluster) => OfBody("cluster"),
             nameof(SetPoolSize) when WrittenText(step["workers"]) is ['-', ..] => ["'Workers' must be 0 or more."],
-            nameof(Activities.Runbooks.RunCommand) => OfCommand(),
+            nameof(Activities.Workflows.Runbooks.RunCommand) => OfCommand(),
             nameof(ApplyObjects) when WrittenText(step["manifest"]) is { } text =>
                 ManifestText.ReadContent(text, AliasBudget.OfNewText()).Faults,
             _ => [],
@@ -124,7 +124,7 @@ internal sealed partial class RunbookChecks(JsonObject document, JsonObject step
     private IEnumerable<string> OfCommand()
     {
         if (WrittenText(step["command"]) is not { } command)
-            return [Activities.Runbooks.RunCommand.MustBeWritten];
+            return [Activities.Workflows.Runbooks.RunCommand.MustBeWritten];
 
         return
             from quoted in Quoted().Matches(command)

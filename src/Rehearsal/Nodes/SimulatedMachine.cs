@@ -1,4 +1,4 @@
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsal.Kubernetes.Access;
 using Masterplan.Rehearsal.Latencies;

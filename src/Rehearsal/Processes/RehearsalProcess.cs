@@ -1,5 +1,5 @@
 using System.Globalization;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Rehearsal.Cloud.State;
 using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsal.Formats;

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography.X509Certificates;
-using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Kubernetes.Marks;
+using Masterplan.Activities.Nodes.Reboots;
 using Masterplan.Rehearsal.Cloud.Resources;
 using Masterplan.Rehearsal.Cloud.State;
 using Masterplan.Rehearsal.Kubernetes.Api;

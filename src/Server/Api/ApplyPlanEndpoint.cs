@@ -1,5 +1,5 @@
 using System.ComponentModel;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Apply;

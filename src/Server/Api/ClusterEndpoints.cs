@@ -1,11 +1,12 @@
 using System.ComponentModel;
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Backups.Undeletion;
 using Masterplan.Activities.Cloud;
-using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes.AddOns;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
-using Masterplan.Activities.Undeletion;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Backups;

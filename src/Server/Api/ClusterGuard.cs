@@ -1,4 +1,4 @@
-using Masterplan.Activities.Approvals;
+using Masterplan.Activities.Safeguards.Approvals;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Schedules;
 using Masterplan.Operations.Steering;

@@ -1,9 +1,9 @@
 using System.ComponentModel;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health.Findings;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Bootstrap;

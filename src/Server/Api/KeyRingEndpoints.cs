@@ -1,4 +1,4 @@
-using Masterplan.Activities.KeyRings;
+using Masterplan.Activities.Certificates.KeyRings;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Setup;
 using Masterplan.Server.SignIn;

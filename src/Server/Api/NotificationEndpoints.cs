@@ -1,5 +1,5 @@
 using System.ComponentModel;
-using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Clusters.Certificates;
 using Masterplan.Operations.Monitoring.Notifications;

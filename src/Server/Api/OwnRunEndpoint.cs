@@ -1,6 +1,6 @@
 using System.ComponentModel;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Runbooks;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Workflows.Runbooks;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Runbooks;

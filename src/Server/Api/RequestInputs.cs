@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Activities.Http;

@@ -1,6 +1,6 @@
 using System.ComponentModel;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Setup;
 

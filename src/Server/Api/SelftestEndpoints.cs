@@ -1,4 +1,4 @@
-using Masterplan.Activities.Selftest;
+using Masterplan.Activities.Cloud.Selftest;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Clusters.Selftest;
 using Masterplan.Operations.Setup;

@@ -1,5 +1,5 @@
 using System.ComponentModel;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Operations.Access;
 
 namespace Masterplan.Server.Api;

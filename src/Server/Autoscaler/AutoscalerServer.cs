@@ -1,8 +1,8 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
-using Masterplan.Activities.Lifecycle;
-using Masterplan.Activities.Pki;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Certificates;
+using Masterplan.Activities.Certificates.Keys;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Operations.Clusters.Autoscaling;
 using Masterplan.Operations.Setup;
 using Microsoft.AspNetCore.Server.Kestrel.Core;

@@ -1,9 +1,9 @@
 using System.Security.Cryptography.X509Certificates;
 using Google.Protobuf;
 using Grpc.Core;
-using Masterplan.Activities.Pki;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Certificates.Keys;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale.Instances;
 using Masterplan.Operations.Clusters.Autoscaling;
 using Masterplan.Operations.Clusters.Autoscaling.Protocol;

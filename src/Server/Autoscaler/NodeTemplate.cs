@@ -1,5 +1,5 @@
-using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Kubernetes.Marks;
 using Masterplan.Exoscale.InstanceTypes;
 using Masterplan.Operations.Clusters.Autoscaling;
 using Masterplan.Operations.Clusters.Autoscaling.Protocol;

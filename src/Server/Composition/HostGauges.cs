@@ -1,5 +1,5 @@
 using System.Diagnostics.Metrics;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Operations.Monitoring.Status;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Runs;

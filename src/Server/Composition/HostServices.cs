@@ -1,16 +1,17 @@
-using Masterplan.Activities.Apply;
 using Masterplan.Activities.Backups;
+using Masterplan.Activities.Certificates.KeyRings;
 using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Cloud.Provisioning;
+using Masterplan.Activities.Cloud.Selftest;
+using Masterplan.Activities.Clusters.Apply;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Composition;
-using Masterplan.Activities.Frames;
-using Masterplan.Activities.Hooks;
-using Masterplan.Activities.KeyRings;
-using Masterplan.Activities.Lifecycle;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Selftest;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Health.Notifications;
+using Masterplan.Activities.Safeguards.Frames;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Hooks;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale.Http;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Approvals;
@@ -70,8 +71,8 @@ internal static class HostServices
         .AddMessages(setup.Store)
         .AddSingleton<IStepSecrets, StepSecrets>()
         .AddSingleton<ICannedResponses, CannedResults>()
-        .AddSingleton<Activities.Runbooks.ICannedPrograms, CannedResults>()
-        .AddSingleton<Activities.Runbooks.ICannedObjects, CannedResults>()
+        .AddSingleton<Activities.Workflows.Runbooks.ICannedPrograms, CannedResults>()
+        .AddSingleton<Activities.Workflows.Runbooks.ICannedObjects, CannedResults>()
         .AddRunEndings()
         .AddSelftest()
         .AddSingleton<HealthRequests>()
@@ -103,7 +104,7 @@ internal static class HostServices
             FaultOnIncident = true,
             InheritedInput = ClusterScope.InheritedInput,
             CurrentStarter = () => Caller.Current?.ToJson(),
-            Frames = Safeguards.FramesOf,
+            Frames = SafeguardRules.FramesOf,
             NamingInput = "Node",
             PublishingCheck = ClusterSource.Check,
             DocumentCheck = (document, kinds) => RunbookChecks.Of(document, kinds).Concat(MarkChecks.Faults(document)),

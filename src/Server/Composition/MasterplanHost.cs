@@ -1,6 +1,5 @@
 using System.Reflection;
-using Masterplan.Activities.Composition;
-using Masterplan.Activities.KeyRings;
+using Masterplan.Activities.Certificates.KeyRings;
 using Masterplan.Operations.Setup;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Runtime.Authoring;

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Apply;
 using Masterplan.Operations.Runs;

@@ -1,5 +1,5 @@
 using System.Runtime.ExceptionServices;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Runtime.Store;
 using Microsoft.EntityFrameworkCore;
 

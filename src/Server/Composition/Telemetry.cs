@@ -1,6 +1,6 @@
 using System.Collections;
 using System.Diagnostics.Metrics;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Setup;
 using Masterplan.Server.Pages;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Monitoring.Notifications;
 using Masterplan.Operations.Setup;
 using Masterplan.Rehearsal.Virtual;

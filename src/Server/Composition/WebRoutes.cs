@@ -1,5 +1,5 @@
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.KeyRings;
+using Masterplan.Activities.Certificates.KeyRings;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Clusters.LoadBalancers;
 using Masterplan.Operations.Monitoring.Nodes;

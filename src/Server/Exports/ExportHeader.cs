@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Setup;
 
 namespace Masterplan.Server.Exports;

@@ -1,5 +1,5 @@
 using System.IO.Compression;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Runtime.Hosting.Copies;
 
 namespace Masterplan.Server.Exports;

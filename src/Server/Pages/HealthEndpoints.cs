@@ -1,4 +1,4 @@
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Messaging;
 using Masterplan.Operations.Setup;

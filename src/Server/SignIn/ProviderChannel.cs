@@ -1,5 +1,5 @@
 using System.Net.Http.Headers;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Access;
 using Microsoft.AspNetCore.WebUtilities;
 

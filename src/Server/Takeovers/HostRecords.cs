@@ -1,5 +1,5 @@
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Triggers;
 using Masterplan.Runtime.Execution.Triggers;

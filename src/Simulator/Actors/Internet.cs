@@ -1,5 +1,5 @@
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Operations.Monitoring.Notifications;
 using Masterplan.Rehearsal.Virtual;
 

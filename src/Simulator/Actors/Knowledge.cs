@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Health.Findings;
-using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Operations.Monitoring.Status;
 using Masterplan.Operations.Setup;
 

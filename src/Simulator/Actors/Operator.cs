@@ -1,5 +1,5 @@
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Operations.Monitoring.Notifications;
 using Masterplan.Operations.Monitoring.Status;
 using Masterplan.Rehearsal.Faults;

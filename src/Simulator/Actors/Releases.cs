@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.Artifacts;
-using Masterplan.Activities.Specs;
 using Masterplan.Rehearsal.Kubernetes.Api;
 
 namespace Masterplan.Simulator.Actors;

@@ -1,11 +1,11 @@
+using Masterplan.Activities.Certificates.KeyRings;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.KeyRings;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Activities.Nodes.Artifacts;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Monitoring.Notifications;
 using Masterplan.Operations.Setup;
 using Masterplan.Operations.Steering;

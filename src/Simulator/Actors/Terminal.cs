@@ -1,6 +1,6 @@
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Backups;

@@ -1,6 +1,6 @@
-using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Cloud.Provisioning;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Safeguards.Reservations;
 using Masterplan.Rehearsal.Nodes.Processes;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Runtime.Authoring.State;

@@ -1,5 +1,5 @@
-using Masterplan.Activities.Etcd;
 using Masterplan.Activities.Nodes.Files;
+using Masterplan.Activities.Nodes.Reboots;
 using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsal.Nodes.Traffic;
 using Masterplan.Runtime.Definitions;

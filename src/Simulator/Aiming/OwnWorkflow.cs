@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Setup;
 using Masterplan.Operations.Workflows;

@@ -1,7 +1,7 @@
-using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Selftest;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Cloud.Selftest;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Upgrades;
 using Masterplan.Operations.Clusters.Selftest;
 using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsal.Virtual;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Safeguards.Reservations;
 using Masterplan.Operations.Approvals;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Runtime.Authoring.State;

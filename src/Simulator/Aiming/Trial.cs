@@ -1,6 +1,6 @@
-using Masterplan.Activities.Hooks;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Hooks;
 using Masterplan.Operations.Approvals;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Setup;

@@ -1,6 +1,6 @@
-using Masterplan.Activities.Frames;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Safeguards.Frames;
+using Masterplan.Activities.Safeguards.Reservations;
 using Masterplan.Rehearsal.Kubernetes.Controllers;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Virtual;
@@ -212,7 +212,7 @@ internal static class WorldChanges
     private static bool HasBegunInPlace(Strike strike)
     {
         var workflow = strike.Moment.Step.Split('/')[0];
-        var removes = Safeguards.Turns.GetValueOrDefault(workflow) is { Removes: true };
+        var removes = SafeguardRules.Turns.GetValueOrDefault(workflow) is { Removes: true };
         return strike.Moment.IsAfter
             && !removes
             && (strike.Moment.Stakes & (Stakes.Disk | Stakes.Membership)) == Stakes.None

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Simulator.Events;
 using Microsoft.AspNetCore.DataProtection;

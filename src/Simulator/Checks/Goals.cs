@@ -1,6 +1,6 @@
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
 using Masterplan.Operations.Catalog;
 using Masterplan.Rehearsal.Nodes.Commands;
 using Masterplan.Rehearsal.Virtual;

@@ -1,5 +1,5 @@
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Health.Findings;
-using Masterplan.Activities.Records;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Simulator.Events;
 

@@ -1,5 +1,5 @@
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
 using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Simulator.Checks;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Operations.Monitoring.Notifications;
 
 namespace Masterplan.Simulator.Checks;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Operations.Plans;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Simulator.Actors;

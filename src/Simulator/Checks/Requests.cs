@@ -1,5 +1,5 @@
-using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Nodes.Drains;
 using Masterplan.Operations.Plans;
 using Masterplan.Rehearsal.Kubernetes.Controllers;
 using Masterplan.Rehearsal.Kubernetes.Objects;

@@ -1,5 +1,5 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Rehearsal.Nodes.Etcd;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Simulator.Actors;

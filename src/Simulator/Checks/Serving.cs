@@ -1,4 +1,4 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Rehearsal.Kubernetes.Api;
 using Masterplan.Rehearsal.Kubernetes.Controllers;
 using Masterplan.Rehearsal.Kubernetes.Objects;

@@ -1,5 +1,5 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Operations.Setup;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Simulator.Actors;

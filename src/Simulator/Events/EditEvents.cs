@@ -1,4 +1,4 @@
-using Masterplan.Activities.Frames;
+using Masterplan.Activities.Safeguards.Frames;
 using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Simulator.Events;
@@ -12,7 +12,7 @@ internal static class EditEvents
     private static async Task<string?> EndAbruptlyAsync(Scene scene, Random random)
     {
         var definitions = scene.Host.Services.GetRequiredService<IWorkflowDefinitions>();
-        foreach (var id in Safeguards.Turns.Keys.Union(Safeguards.Operations.Keys))
+        foreach (var id in SafeguardRules.Turns.Keys.Union(SafeguardRules.Operations.Keys))
         {
             var published = await definitions.FindAsync(id);
             var drawing = published?.Document.ToJsonString() ?? "";

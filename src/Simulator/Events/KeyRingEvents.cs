@@ -1,4 +1,4 @@
-using Masterplan.Activities.KeyRings;
+using Masterplan.Activities.Certificates.KeyRings;
 using Masterplan.Simulator.Checks;
 
 namespace Masterplan.Simulator.Events;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Simulator.Actors;
 using Masterplan.Simulator.Checks;

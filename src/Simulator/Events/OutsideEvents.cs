@@ -1,4 +1,4 @@
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsal.Virtual;
 

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
 using Masterplan.Simulator.Checks;

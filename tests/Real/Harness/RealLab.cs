@@ -1,4 +1,4 @@
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Lab;
 using Masterplan.Lab.Commands;
 using Masterplan.Lab.Linux;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Backups;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Runtime.Authoring;
 

@@ -115,7 +115,7 @@ public sealed class AwkwardTextTests
         var random = new Random(1);
         string[] controls = ["", "", "\n", "\t", "\u001b[2J", "\u202e"];
         var arguments = Enumerable.Range(0, 300).Select(_ => Text(random) + controls[random.Next(controls.Length)]).Concat([.. Pieces, "", "=a", "~"]);
-        var hint = new Activities.Steps.Hint([.. arguments]);
+        var hint = new Activities.Workflows.Steps.Hint([.. arguments]);
 
         hint.Line.ShouldNotContain('\n');
         (await WordsAsync(stage, hint.Line)).ShouldBe(["masterplan", .. hint.Arguments]);

@@ -1,4 +1,5 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Rehearsals.Harness;
 using Microsoft.Data.Sqlite;
 

@@ -1,5 +1,5 @@
-using Masterplan.Activities.Provisioning;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Cloud.Provisioning;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.WorstDay;
 

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Safeguards.Reservations;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Bootstrap;
 using Masterplan.Rehearsals.Harness;

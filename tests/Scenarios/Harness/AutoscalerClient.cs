@@ -5,7 +5,7 @@ using System.Text.Json.Nodes;
 using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
-using Masterplan.Activities.Pki;
+using Masterplan.Activities.Certificates.Keys;
 
 namespace Masterplan.Rehearsals.Harness;
 

@@ -3,7 +3,7 @@ using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Pki;
+using Masterplan.Activities.Certificates.Keys;
 using Masterplan.Rehearsal.Virtual;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Exoscale;
 using Masterplan.Exoscale.Http;
 using Masterplan.Exoscale.Instances;

@@ -1,9 +1,10 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Runs;
-using Masterplan.Activities.Nodes;
 
 namespace Masterplan.Rehearsals.Harness;
 

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Rehearsals.Harness;
 using static Masterplan.Scenarios.Runbooks.Runbook;
 

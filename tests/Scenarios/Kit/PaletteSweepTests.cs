@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Operations.Plans;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Simulator.Checks;

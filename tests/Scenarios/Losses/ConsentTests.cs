@@ -1,9 +1,9 @@
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Operations.Catalog;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Meetings;
-using Masterplan.Scenarios.Runbooks;
 using Masterplan.Scenarios.Rules;
+using Masterplan.Scenarios.Runbooks;
 using Masterplan.Scenarios.Scheduling;
 using Masterplan.Scenarios.WorstDay;
 

@@ -1,7 +1,7 @@
 using System.Text;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.WorstDay;
 

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Rehearsals.Harness;
 
 namespace Masterplan.Scenarios.NodeSettings;

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Masterplan.Activities.Pki;
+using Masterplan.Activities.Certificates.Keys;
 using Masterplan.Rehearsals.Harness;
 
 namespace Masterplan.Scenarios.NodeSettings;

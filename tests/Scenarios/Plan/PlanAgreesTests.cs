@@ -65,7 +65,7 @@ public sealed class PlanAgreesTests
     public async Task A_plan_refuses_the_file_that_apply_refuses()
     {
         await using var stage = new Stage();
-        var file = Spec(stage, $"kubernetes: {{version: {Activities.Specs.Pins.Kubernetes}}}");
+        var file = Spec(stage, $"kubernetes: {{version: {Activities.Clusters.Specs.Pins.Kubernetes}}}");
         await stage.BootstrapAsync(file);
         (await stage.RunAsync("upgrade", "demo", "--to", Meeting.Patch)).ShouldSucceed();
 

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsal.Virtual;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Nodes.Reboots;
 using Masterplan.Exoscale.Instances;
 using Masterplan.Rehearsals.Harness;
 

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Selftest;
+using Masterplan.Activities.Cloud.Selftest;
 using Masterplan.Exoscale;
 using Masterplan.Rehearsal.Faults;
 using Masterplan.Rehearsals.Harness;

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Simulator;
 using Microsoft.Extensions.DependencyInjection;
 

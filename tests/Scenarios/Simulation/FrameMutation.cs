@@ -1,6 +1,6 @@
 using System.Reflection;
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Frames;
+using Masterplan.Activities.Safeguards.Frames;
 using Masterplan.Runtime.Authoring;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -23,7 +23,7 @@ internal static class FrameMutation
     /// <summary>The runtime has built a frame when it asks for the next one.</summary>
     private static IEnumerable<IFrame> FramesOf(JsonObject definition)
     {
-        foreach (var frame in Safeguards.FramesOf(definition))
+        foreach (var frame in SafeguardRules.FramesOf(definition))
         {
             yield return frame;
             if (frame.Steps.FirstOrDefault(step => step.Id == $"{definition["customProperties"]?[Property]}") is { } unwanted)

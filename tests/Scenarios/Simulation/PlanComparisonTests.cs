@@ -1,4 +1,4 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Simulator.Checks;
 
 namespace Masterplan.Scenarios.Simulation;

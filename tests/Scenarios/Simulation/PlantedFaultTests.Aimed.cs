@@ -1,6 +1,6 @@
 using System.Reflection;
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Safeguards.Reservations;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Simulator;
 using Masterplan.Simulator.Actors;

@@ -1,6 +1,5 @@
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Operations.Monitoring.Notifications;
 using Masterplan.Simulator;
 using Microsoft.Extensions.DependencyInjection;

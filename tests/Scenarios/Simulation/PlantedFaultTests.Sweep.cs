@@ -1,10 +1,9 @@
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Interlocks;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Safeguards.Interlocks;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Simulator;
 using Masterplan.Simulator.Aiming;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Host.Commands;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Server.Elsa.Definitions.Files;

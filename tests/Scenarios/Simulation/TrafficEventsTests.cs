@@ -1,7 +1,7 @@
-using Masterplan.Activities.Driver;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Health.Findings;
+using Masterplan.Activities.Nodes.Driver;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
 using Masterplan.Simulator;
 using Masterplan.Simulator.Checks;
 using Masterplan.Simulator.Events;

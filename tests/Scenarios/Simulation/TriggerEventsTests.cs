@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Operations.Schedules;
 using Masterplan.Operations.Triggers;
 using Masterplan.Simulator;

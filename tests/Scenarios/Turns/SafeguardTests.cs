@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Frames;
-using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Safeguards.Frames;
+using Masterplan.Activities.Safeguards.Reservations;
 using Masterplan.Operations.Catalog;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Meetings;
@@ -19,7 +19,7 @@ public sealed class SafeguardTests
     {
         var bare = ClusterWorkflows.Ids
             .Where(id => ClusterWorkflows.FootprintOf(id).Reach is Reach.Disruptive or Reach.Alone)
-            .Except(Safeguards.Operations.Keys);
+            .Except(SafeguardRules.Operations.Keys);
 
         bare.ShouldBe(["cluster-apply", "cluster-unprotect"], ignoreOrder: true);
     }

@@ -1,6 +1,5 @@
 using System.Globalization;
-using Masterplan.Activities.Etcd;
-using Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Nodes.Reboots;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.WorstDay;
 

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Upgrades;
 using Masterplan.Scenarios.Simulation;
 using Masterplan.Simulator.Aiming;
 using Microsoft.Extensions.DependencyInjection;

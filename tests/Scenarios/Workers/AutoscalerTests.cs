@@ -1,7 +1,7 @@
 using Grpc.Core;
-using Masterplan.Activities.Pki;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Certificates.Keys;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Operations.Clusters.Autoscaling.Protocol;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Losses;

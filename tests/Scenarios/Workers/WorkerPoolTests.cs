@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Rehearsals.Harness;
 
 namespace Masterplan.Scenarios.Workers;

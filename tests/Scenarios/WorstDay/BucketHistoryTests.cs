@@ -1,6 +1,7 @@
 using System.Text;
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Records;
 using Masterplan.Operations.Runs;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Rehearsals.Harness;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Exoscale;
 using Masterplan.Rehearsal.Cloud.Requests;
 

@@ -1,6 +1,6 @@
-using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.ControlPlane.Etcd;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
 
 namespace Masterplan.Rehearsals.Harness;
 

@@ -1,7 +1,8 @@
 using System.Text;
 using System.Text.Json;
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Safeguards.Reservations;
 using Masterplan.Operations.Access;
 using Masterplan.Rehearsal.Virtual;
 using Masterplan.Runtime.Authoring;

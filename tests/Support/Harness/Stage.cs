@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
-using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Exoscale;
 using Masterplan.Rehearsal.Cloud.Requests;
 using Masterplan.Rehearsal.Faults;

@@ -1,5 +1,5 @@
 using System.Net;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Host.Tests.Operations.Runs.Webhooks;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Workflows;

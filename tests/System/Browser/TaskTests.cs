@@ -1,4 +1,4 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Host.Tests.Operations.Runs.Webhooks;
 using Masterplan.Operations.Access;
 using Masterplan.Runtime.Authoring;

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,7 +1,8 @@
 using System.Globalization;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Ignition;
-using Masterplan.Activities.Specs;
 using Masterplan.Lab.Linux;
 using Masterplan.Rehearsal.Machines;
 

@@ -1,6 +1,6 @@
 using System.IO.Compression;
 using System.Text;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Tests.Support;
 

@@ -1,17 +1,21 @@
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Certificates.Keys;
+using Masterplan.Activities.Cloud.Provisioning;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Composition;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes.Artifacts;
-using Masterplan.Activities.Pki;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Safeguards.Frames;
+using Masterplan.Activities.Safeguards.Reservations;
 using Masterplan.Activities.Tests.Cloud;
 using Masterplan.Activities.Tests.Clusters.Records;
 using Masterplan.Activities.Tests.ControlPlane.Etcd;
 using Masterplan.Activities.Tests.Kubernetes;
 using Masterplan.Activities.Tests.Nodes.Artifacts;
 using Masterplan.Activities.Tests.Workflows.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Definitions;
@@ -144,14 +148,14 @@ internal sealed class TestHost : IAsyncDisposable
         .AddSingleton<TimeProvider>(Clock)
         .AddSingleton(new Tempo(Speed))
         .AddSingleton(Script)
-        .AddSingleton<Masterplan.Activities.Nodes.INodeConnector>(Node)
+        .AddSingleton<Masterplan.Activities.Nodes.Connections.INodeConnector>(Node)
         .AddSingleton<IClouds>(Cloud)
         .AddSingleton<IKubernetesClients>(Kubernetes)
         .AddSingleton<IArtifactSource, FakeArtifacts>()
         .AddSingleton<ISecretStore, MemorySecrets>()
         .AddSingleton<CertificateFactory>()
         .AddSingleton<IClusterRuns>(Runs)
-        .AddWorkflowRuntime(new RuntimeOptions { DatabasePath = Path.Combine(folder.FullName, "masterplan.db"), MaxConcurrency = 4, Frames = Activities.Frames.Safeguards.FramesOf, InheritedInput = ClusterScope.InheritedInput })
+        .AddWorkflowRuntime(new RuntimeOptions { DatabasePath = Path.Combine(folder.FullName, "masterplan.db"), MaxConcurrency = 4, Frames = SafeguardRules.FramesOf, InheritedInput = ClusterScope.InheritedInput })
         .AddTables<ClusterDatabase>()
         .AddActivities(typeof(LaunchCoreOsNode).Assembly)
         .AddActivities(typeof(TestHost).Assembly)

@@ -1,6 +1,6 @@
+using Masterplan.Activities.Certificates.Keys;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Pki;
-using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Tests;
 

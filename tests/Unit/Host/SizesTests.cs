@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Host.Tests.Server.Api;
 using Masterplan.Host.Tests.Server.Exports;
 using Masterplan.Host.Tests.Web;

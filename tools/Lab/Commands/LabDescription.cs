@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Lab.Linux;
 
 namespace Masterplan.Lab.Commands;

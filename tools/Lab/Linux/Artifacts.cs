@@ -1,9 +1,9 @@
 using System.Formats.Tar;
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Nodes.Artifacts;
-using Masterplan.Activities.Specs;
 
 namespace Masterplan.Lab.Linux;
 

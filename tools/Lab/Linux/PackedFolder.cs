@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.Artifacts;
-using Masterplan.Activities.Specs;
 using Masterplan.Lab.Commands;
 using Masterplan.Rehearsal.Kubernetes.Api;
 

@@ -1,7 +1,7 @@
 using System.Reflection;
 using System.Runtime.InteropServices;
 using System.Text;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 
 namespace Masterplan.Lab.Linux;
 

@@ -1,10 +1,8 @@
-using Masterplan.Activities.Lifecycle;
-using Masterplan.Activities.Lifecycle.Settings;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Upgrades;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Drills;
+namespace Masterplan.Activities.Backups.Drills;
 
 [Activity("Masterplan", "Drills", "Lets the programs of a Kubernetes version read the cluster's own flags, feature gates and kubelet "
     + "settings. Adds their refusals to the upgrade trial.", DisplayName = "Check new programs")]

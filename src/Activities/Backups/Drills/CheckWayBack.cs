@@ -1,8 +1,7 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Drills;
+namespace Masterplan.Activities.Backups.Drills;
 
 [Activity("Masterplan", "Drills", "Lets the current and an older API server read a fresh snapshot. Fails, naming the objects and "
     + "fields, if the older one would lose any. The cluster is not changed.", DisplayName = "Check way back")]

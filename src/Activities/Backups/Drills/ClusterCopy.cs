@@ -1,14 +1,13 @@
-using Masterplan.Activities.Backups;
-using Masterplan.Activities.Etcd;
-using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.ControlPlane.Etcd;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Drills;
+namespace Masterplan.Activities.Backups.Drills;
 
 /// <summary>A throw-away etcd and API server with a cluster's data. It lives for one attempt of one step.</summary>
 internal sealed class ClusterCopy(ClusterScope scope, Sandbox sandbox, long size) : IAsyncDisposable

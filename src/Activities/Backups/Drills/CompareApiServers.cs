@@ -1,7 +1,6 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Drills;
+namespace Masterplan.Activities.Backups.Drills;
 
 [Activity("Masterplan", "Drills", "Lets the current and a new API server read a fresh snapshot, and create its objects in a dry run. "
     + "Adds the differences to the upgrade trial. The cluster is not changed.", DisplayName = "Compare API servers")]

@@ -1,8 +1,9 @@
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Drills;
+namespace Masterplan.Activities.Backups.Drills;
 
 /// <summary>Only the master reaches the copy's network, so curl asks there. One call carries many requests over one connection.</summary>
 internal sealed class CopyApi(Sandbox sandbox, long size, CancellationToken cancellationToken)

@@ -1,9 +1,11 @@
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Drills;
+namespace Masterplan.Activities.Backups.Drills;
 
 /// <summary>Finds the master for a copy, and remembers it until the copy is removed. Workers must not get the cluster's Secrets.</summary>
 public sealed class CopyPlaces(IDbContextFactory<ClusterDatabase> databases, ClusterRegistry registry, ResourceLedger ledger,

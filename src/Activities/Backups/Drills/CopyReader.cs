@@ -1,7 +1,7 @@
-using Masterplan.Activities.Applications;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Kubernetes.Applications;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Drills;
+namespace Masterplan.Activities.Backups.Drills;
 
 internal enum ReadingDepth
 {

@@ -1,8 +1,9 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Drills;
+namespace Masterplan.Activities.Backups.Drills;
 
 /// <summary>Adds to the report of its run. A fault goes into the report too: a suspended drill would prevent a restore.</summary>
 [FlowNode(Passed, Failed, StepVerdict.Done)]

@@ -1,7 +1,7 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Drills;
+namespace Masterplan.Activities.Backups.Drills;
 
 /// <summary>The result of a drill or a dress rehearsal.</summary>
 public sealed record DrillReport(string Run, DateTimeOffset At)

@@ -1,8 +1,8 @@
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Drills;
+namespace Masterplan.Activities.Backups.Drills;
 
 [Activity("Masterplan", "Drills", "Finds the clusters that have a backup, and no conflicting run.", DisplayName = "Find clusters to test")]
 public sealed class FindClustersToDrill : FindClusters

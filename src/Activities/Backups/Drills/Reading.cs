@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Drills;
+namespace Masterplan.Activities.Backups.Drills;
 
 /// <summary>What one API server made of a snapshot.</summary>
 internal sealed class Reading(string version)

@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Drills;
+namespace Masterplan.Activities.Backups.Drills;
 
 /// <summary>Turns a stored object into a dry run of its creation. An update would accept unchanged invalid fields.</summary>
 internal static class Recreation

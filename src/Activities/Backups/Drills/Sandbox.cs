@@ -1,7 +1,8 @@
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
 
-namespace Masterplan.Activities.Drills;
+namespace Masterplan.Activities.Backups.Drills;
 
 /// <summary>
 /// A place on a master for programs that must reach nothing. A transient unit holds a network with loopback only. When it ends, systemd

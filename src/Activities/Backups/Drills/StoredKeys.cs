@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Drills;
+namespace Masterplan.Activities.Backups.Drills;
 
 /// <summary>A kind of object in the version in which it is read.</summary>
 internal sealed record ApiResource(string Group, string Version, string Plural, string Kind, bool IsNamespaced)

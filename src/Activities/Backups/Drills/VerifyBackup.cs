@@ -1,11 +1,8 @@
-using Masterplan.Activities.Backups;
-using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Drills;
+namespace Masterplan.Activities.Backups.Drills;
 
 [Activity("Masterplan", "Drills", "Restores a backup into a throw-away etcd and API server on a master, and reads every object. "
     + "Takes the bucket's copy if there is one. The cluster is not changed.", DisplayName = "Verify backup")]

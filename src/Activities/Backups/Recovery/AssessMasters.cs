@@ -1,8 +1,7 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Recovery;
+namespace Masterplan.Activities.Backups.Recovery;
 
 [Activity("Masterplan", "Recovery", "Checks whether a master is stopped, silent, deleted or without its data. Changes nothing.",
     DisplayName = "Assess masters")]

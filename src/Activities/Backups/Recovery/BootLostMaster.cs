@@ -1,13 +1,13 @@
 using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Cloud.Provisioning;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health;
-using Masterplan.Activities.Provisioning;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Repair;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Health.Repair;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Exoscale.Instances;
 
-namespace Masterplan.Activities.Recovery;
+namespace Masterplan.Activities.Backups.Recovery;
 
 [Activity("Masterplan", "Repair",
     "Starts or reboots the master that this run has chosen to repair, and waits up to five minutes until it is Ready.",

@@ -1,10 +1,10 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Repair;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Health.Repair;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Recovery;
+namespace Masterplan.Activities.Backups.Recovery;
 
 [Activity("Masterplan", "Repair",
     "Chooses the only master that is lost, if repair.masters allows it and the others are healthy in both etcd clusters.",

@@ -1,12 +1,9 @@
-using Masterplan.Activities.Backups;
-using Masterplan.Activities.Drills;
-using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Backups.Drills;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Recovery;
+namespace Masterplan.Activities.Backups.Recovery;
 
 [Activity("Masterplan", "Recovery", "Saves the data of the surviving masters as a backup, and chooses it unless another backup is newer.",
     DisplayName = "Choose newest data")]

@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Recovery;
+namespace Masterplan.Activities.Backups.Recovery;
 
 internal enum MasterState
 {

@@ -1,15 +1,16 @@
 using Masterplan.Activities.Cloud;
-using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.ControlPlane.Etcd;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale.Instances;
 
-namespace Masterplan.Activities.Recovery;
+namespace Masterplan.Activities.Backups.Recovery;
 
 /// <summary>Asks the cloud, each master and etcd. Any sign of life saves a master from counting as lost.</summary>
 internal sealed class DamageSurvey(ClusterScope scope)

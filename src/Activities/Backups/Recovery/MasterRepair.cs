@@ -1,9 +1,9 @@
 using Masterplan.Activities.Health;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Repair;
+using Masterplan.Activities.Health.Notifications;
+using Masterplan.Activities.Health.Repair;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Recovery;
+namespace Masterplan.Activities.Backups.Recovery;
 
 /// <summary>What the steps of a master's repair share.</summary>
 internal static class MasterRepair

@@ -1,11 +1,10 @@
-using Masterplan.Activities.Backups;
 using Masterplan.Activities.Cloud;
-using Masterplan.Activities.Provisioning;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Cloud.Provisioning;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Exoscale.Instances;
 
-namespace Masterplan.Activities.Recovery;
+namespace Masterplan.Activities.Backups.Recovery;
 
 [Activity("Masterplan", "Recovery",
     "Starts stopped masters, and reboots silent ones once. A master that does not answer five minutes later counts as lost.",

@@ -1,8 +1,9 @@
-using Masterplan.Activities.Drills;
+using Masterplan.Activities.Backups.Drills;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Undeletion;
+namespace Masterplan.Activities.Backups.Undeletion;
 
 /// <summary>
 /// The change is <c>created</c>, <c>changed</c>, <c>deleted</c> or <c>unreadable</c>. The object is written as undelete takes it.

@@ -1,10 +1,10 @@
-using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Undeletion;
+namespace Masterplan.Activities.Backups.Undeletion;
 
 /// <summary>A backup, its keys, and the cluster that took it.</summary>
 internal sealed record OpenBackup(

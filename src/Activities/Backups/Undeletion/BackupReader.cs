@@ -1,12 +1,11 @@
-using Masterplan.Activities.Backups;
-using Masterplan.Activities.Drills;
-using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Backups.Drills;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Undeletion;
+namespace Masterplan.Activities.Backups.Undeletion;
 
 /// <summary>The objects of a request, each from the newest backup that has it.</summary>
 internal sealed class SavedObjects

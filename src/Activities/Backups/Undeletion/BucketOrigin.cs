@@ -1,12 +1,11 @@
-using Masterplan.Activities.Backups;
-using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Microsoft.AspNetCore.DataProtection;
 
-namespace Masterplan.Activities.Undeletion;
+namespace Masterplan.Activities.Backups.Undeletion;
 
 /// <summary>Reads a cluster's backups from a bucket alone. This host stores none of its records.</summary>
 internal sealed class BucketOrigin(ClusterScope scope, BucketAddress address, string cluster) : IBackupOrigin

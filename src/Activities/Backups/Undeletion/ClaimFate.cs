@@ -1,7 +1,6 @@
-using Masterplan.Activities.Backups;
 using Masterplan.Activities.Kubernetes;
 
-namespace Masterplan.Activities.Undeletion;
+namespace Masterplan.Activities.Backups.Undeletion;
 
 internal enum VolumeFate
 {

@@ -1,9 +1,8 @@
-using Masterplan.Activities.Backups;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Undeletion;
+namespace Masterplan.Activities.Backups.Undeletion;
 
 /// <summary>
 /// Deletes a claim and its pods, so that it can return with a restored volume. No workload is scaled:

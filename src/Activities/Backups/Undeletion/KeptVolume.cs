@@ -1,9 +1,8 @@
-using Masterplan.Activities.Backups;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Undeletion;
+namespace Masterplan.Activities.Backups.Undeletion;
 
 /// <summary>A volume that has outlived its claim. The claim is NAMESPACE/NAME, and the cost is in CHF.</summary>
 internal sealed record KeptVolume(string Name, string Claim, long Gib, decimal CostPerMonth)

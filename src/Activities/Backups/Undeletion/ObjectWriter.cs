@@ -1,12 +1,12 @@
 using System.Collections.Concurrent;
-using Masterplan.Activities.Applications;
-using Masterplan.Activities.Backups;
-using Masterplan.Activities.Drills;
+using Masterplan.Activities.Backups.Drills;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Kubernetes.Applications;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Undeletion;
+namespace Masterplan.Activities.Backups.Undeletion;
 
 /// <summary>Makes the changes of an undelete.</summary>
 internal sealed class ObjectWriter(ClusterScope scope, KubernetesApi api)

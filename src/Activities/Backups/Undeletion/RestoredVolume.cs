@@ -1,12 +1,12 @@
 using k8s.Models;
-using Masterplan.Activities.Backups;
 using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale.BlockStorage;
 
-namespace Masterplan.Activities.Undeletion;
+namespace Masterplan.Activities.Backups.Undeletion;
 
 /// <summary>A new volume for a claim, filled from a snapshot of the backup's PersistentVolume.</summary>
 internal sealed class RestoredVolume(

@@ -1,8 +1,7 @@
-using Masterplan.Activities.Backups;
-using Masterplan.Activities.Drills;
+using Masterplan.Activities.Backups.Drills;
 using Masterplan.Activities.Kubernetes;
 
-namespace Masterplan.Activities.Undeletion;
+namespace Masterplan.Activities.Backups.Undeletion;
 
 /// <summary>An object as a backup has it.</summary>
 internal sealed record SavedObject(ApiResource Resource, JsonObject Content)

@@ -1,8 +1,8 @@
-using Masterplan.Activities.Applications;
-using Masterplan.Activities.Drills;
+using Masterplan.Activities.Backups.Drills;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Applications;
 
-namespace Masterplan.Activities.Undeletion;
+namespace Masterplan.Activities.Backups.Undeletion;
 
 /// <summary>
 /// A Helm release in a backup: the Secrets with its revisions, and its objects outside its namespace.

@@ -1,7 +1,6 @@
-using Masterplan.Activities.Backups;
-using Masterplan.Activities.Drills;
+using Masterplan.Activities.Backups.Drills;
 
-namespace Masterplan.Activities.Undeletion;
+namespace Masterplan.Activities.Backups.Undeletion;
 
 /// <summary>Collects the named objects of one backup, or a whole namespace, and the objects that they cannot exist without.</summary>
 internal sealed class Selection(string space, IReadOnlyList<ObjectName> names) : ICopyVisitor

@@ -1,13 +1,12 @@
-using Masterplan.Activities.Backups;
 using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale;
 
-namespace Masterplan.Activities.Undeletion;
+namespace Masterplan.Activities.Backups.Undeletion;
 
 [Activity("Masterplan", "Recovery",
     "Creates missing objects again from a backup, with their volumes. Replaces only the PVCs that it is asked to revert.",

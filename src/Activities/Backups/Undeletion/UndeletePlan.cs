@@ -1,12 +1,9 @@
-using Masterplan.Activities.Backups;
 using Masterplan.Activities.Cloud;
-using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Undeletion;
+namespace Masterplan.Activities.Backups.Undeletion;
 
 /// <summary>Compares the saved objects with the running cluster.</summary>
 internal sealed class UndeletePlan

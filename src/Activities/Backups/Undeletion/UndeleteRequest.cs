@@ -1,9 +1,8 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Drills;
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Backups.Drills;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Undeletion;
+namespace Masterplan.Activities.Backups.Undeletion;
 
 /// <summary>The objects have commas between them. Without any, it asks for the whole namespace. Each part may be empty.</summary>
 internal sealed partial record UndeleteRequest(string Namespace, string Objects, string Backup)

@@ -1,12 +1,9 @@
-using Masterplan.Activities.Backups;
 using Masterplan.Activities.Cloud;
-using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Exoscale.BlockStorage;
 
-namespace Masterplan.Activities.Undeletion;
+namespace Masterplan.Activities.Backups.Undeletion;
 
 /// <summary>The volumes and snapshots from which claims can get their data.</summary>
 internal sealed record VolumeSources(

@@ -1,9 +1,8 @@
 using System.Data.Common;
-using Masterplan.Activities.Composition;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Microsoft.AspNetCore.DataProtection;
 
-namespace Masterplan.Activities.KeyRings;
+namespace Masterplan.Activities.Certificates.KeyRings;
 
 /// <summary>The one key of the ring that encrypts. The database is asked each time, because any host may replace it.</summary>
 internal sealed class CurrentKey(KeyRingCheck check, IDbContextFactory<ClusterDatabase> databases)

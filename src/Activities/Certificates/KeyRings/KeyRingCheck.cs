@@ -1,7 +1,6 @@
-using Masterplan.Activities.KeyRings;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 
-namespace Masterplan.Activities.Composition;
+namespace Masterplan.Activities.Certificates.KeyRings;
 
 /// <summary>Finds out whether a key ring belongs to a database, without creating or changing either.</summary>
 public sealed class KeyRingCheck(DirectoryInfo keys, IDbContextFactory<ClusterDatabase> databases)

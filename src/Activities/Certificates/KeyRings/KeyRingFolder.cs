@@ -1,10 +1,9 @@
 using System.Xml;
 using System.Xml.Linq;
-using Masterplan.Activities.Composition;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Microsoft.AspNetCore.DataProtection;
 
-namespace Masterplan.Activities.KeyRings;
+namespace Masterplan.Activities.Certificates.KeyRings;
 
 /// <summary>The files of a key ring. No file is ever changed or deleted.</summary>
 internal sealed class KeyRingFolder(DirectoryInfo folder)

@@ -1,8 +1,7 @@
-using Masterplan.Activities.Composition;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.KeyRings;
+namespace Masterplan.Activities.Certificates.KeyRings;
 
 /// <summary>
 /// Replaces the key that encrypts, in two phases. No key is deleted, so everything stays readable after a crash at any point,

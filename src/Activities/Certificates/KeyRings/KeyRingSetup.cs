@@ -1,5 +1,4 @@
-using Masterplan.Activities.KeyRings;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.AuthenticatedEncryption;
 using Microsoft.AspNetCore.DataProtection.AuthenticatedEncryption.ConfigurationModel;
@@ -7,7 +6,7 @@ using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.AspNetCore.DataProtection.KeyManagement.Internal;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Activities.Composition;
+namespace Masterplan.Activities.Certificates.KeyRings;
 
 /// <summary>No key expires, so one copy of the key ring opens all later backups, until an admin replaces the ring.</summary>
 public static class KeyRingSetup

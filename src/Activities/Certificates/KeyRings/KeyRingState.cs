@@ -1,6 +1,6 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 
-namespace Masterplan.Activities.KeyRings;
+namespace Masterplan.Activities.Certificates.KeyRings;
 
 /// <summary>Names the key that all hosts of a database encrypt with. It exists from the first replacement on.</summary>
 internal sealed record KeyRingState(Guid Current)

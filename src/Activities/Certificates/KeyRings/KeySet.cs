@@ -1,12 +1,11 @@
 using System.Collections.Concurrent;
 using System.Xml.Linq;
-using Masterplan.Activities.Composition;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.AspNetCore.DataProtection.Repositories;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Activities.KeyRings;
+namespace Masterplan.Activities.Certificates.KeyRings;
 
 /// <summary>Keys in memory. Data Protection never sees their folder, so it neither adds a key nor caches an outdated list.</summary>
 internal sealed class KeySet(DirectoryInfo folder, IReadOnlyList<RingKey> keys)

@@ -1,7 +1,7 @@
 using System.Buffers.Text;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.KeyRings;
+namespace Masterplan.Activities.Certificates.KeyRings;
 
 /// <summary>
 /// A key ring as one line, which fits into a password manager. Unlike a passphrase, it cannot be guessed by somebody who has stolen

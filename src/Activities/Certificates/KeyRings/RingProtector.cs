@@ -1,7 +1,7 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Microsoft.AspNetCore.DataProtection;
 
-namespace Masterplan.Activities.KeyRings;
+namespace Masterplan.Activities.Certificates.KeyRings;
 
 /// <summary>Asks for its keys at each call, so that a running host follows a replacement of the key ring at once.</summary>
 internal sealed class RingProtector(

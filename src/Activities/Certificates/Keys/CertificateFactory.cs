@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Net;
-using Masterplan.Activities.Keys;
 using Org.BouncyCastle.Asn1;
 using Org.BouncyCastle.Asn1.X509;
 using Org.BouncyCastle.Asn1.X9;
@@ -10,7 +9,7 @@ using Org.BouncyCastle.Security;
 using Org.BouncyCastle.X509;
 using Org.BouncyCastle.X509.Extension;
 
-namespace Masterplan.Activities.Pki;
+namespace Masterplan.Activities.Certificates.Keys;
 
 /// <summary>Algorithms and lifetimes are kubeadm's.</summary>
 public sealed class CertificateFactory(TimeProvider clock)

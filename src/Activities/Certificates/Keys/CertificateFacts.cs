@@ -1,11 +1,10 @@
 using System.Collections.Concurrent;
 using System.Net;
-using Masterplan.Activities.Keys;
 using Org.BouncyCastle.Asn1;
 using Org.BouncyCastle.Asn1.X509;
 using Org.BouncyCastle.X509;
 
-namespace Masterplan.Activities.Pki;
+namespace Masterplan.Activities.Certificates.Keys;
 
 public sealed record CertificateFacts
 {

@@ -1,7 +1,6 @@
-using Masterplan.Activities.Keys;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 
-namespace Masterplan.Activities.Pki;
+namespace Masterplan.Activities.Certificates.Keys;
 
 public static class CertificateProfiles
 {

@@ -1,7 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Pki;
+namespace Masterplan.Activities.Certificates.Keys;
 
 public static class CertificateTrust
 {

@@ -1,7 +1,6 @@
-using Masterplan.Activities.Pki;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 
-namespace Masterplan.Activities.Keys;
+namespace Masterplan.Activities.Certificates.Keys;
 
 /// <summary>An add-on, which may have a certificate of the cluster.</summary>
 internal interface ICertificateHolder

@@ -1,7 +1,7 @@
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Pki;
+namespace Masterplan.Activities.Certificates.Keys;
 
 public static class Kubeconfig
 {

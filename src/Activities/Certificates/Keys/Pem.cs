@@ -1,6 +1,6 @@
 using Org.BouncyCastle.X509;
 
-namespace Masterplan.Activities.Keys;
+namespace Masterplan.Activities.Certificates.Keys;
 
 internal static class Pem
 {

@@ -1,6 +1,7 @@
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 
-namespace Masterplan.Activities.Rotation;
+namespace Masterplan.Activities.Certificates.Rotation;
 
 /// <summary>The last request with one credential. The certificate is its SHA-256, and the pod is a uid. Either may be empty.</summary>
 internal sealed record AuditedUse(string User, string Certificate, string Pod, DateTimeOffset At)

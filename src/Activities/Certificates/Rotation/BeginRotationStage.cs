@@ -1,12 +1,12 @@
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Rotation;
+namespace Masterplan.Activities.Certificates.Rotation;
 
 [Activity("Masterplan", "Certificates",
     "Moves a rotation to its next stage, if every node has the current one. The nodes must be configured afterwards.",

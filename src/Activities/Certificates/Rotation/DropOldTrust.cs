@@ -1,11 +1,11 @@
+using Masterplan.Activities.Certificates.Keys;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Pki;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Rotation;
+namespace Masterplan.Activities.Certificates.Rotation;
 
 [Activity("Masterplan", "Certificates",
     "Removes rotated CAs from the ConfigMap that aggregated APIs trust, and has old tokens in Secrets issued again.",

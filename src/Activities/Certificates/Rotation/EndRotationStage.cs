@@ -1,11 +1,11 @@
-using Masterplan.Activities.Applications;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Applications;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Rotation;
+namespace Masterplan.Activities.Certificates.Rotation;
 
 [Activity("Masterplan", "Certificates", "Waits for the restarted add-ons, and records when the cluster has the new keys.",
     DisplayName = "End rotation stage")]

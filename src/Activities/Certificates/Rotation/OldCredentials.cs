@@ -1,10 +1,12 @@
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Admission;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Rotation;
+namespace Masterplan.Activities.Certificates.Rotation;
 
 /// <summary>Finds the clients that stop working when the old keys are dropped. Without a rotation, all keys count as old.</summary>
 internal sealed class OldCredentials(ClusterScope scope, KeyRotation? rotation)

@@ -1,9 +1,9 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Rotation;
+namespace Masterplan.Activities.Certificates.Rotation;
 
 [Activity("Masterplan", "Certificates", "Lists the stages that a rotation of all keys has to pass now.", DisplayName = "Plan rotation")]
 public sealed class PlanRotation : ClusterActivity, IPreviewed

@@ -1,13 +1,13 @@
-using Masterplan.Activities.AddOns;
-using Masterplan.Activities.Applications;
+using Masterplan.Activities.Certificates.Keys;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Pki;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Kubernetes.Applications;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Rotation;
+namespace Masterplan.Activities.Certificates.Rotation;
 
 [Activity("Masterplan", "Certificates", "Restarts the add-ons whose pods are from before the last rotation of the keys.",
     DisplayName = "Restart add-ons")]

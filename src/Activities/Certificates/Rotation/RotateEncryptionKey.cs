@@ -1,9 +1,9 @@
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Nodes;
+namespace Masterplan.Activities.Certificates.Rotation;
 
 [Activity("Masterplan", "Nodes",
     "Takes one step in replacing the key that encrypts Kubernetes Secrets. "

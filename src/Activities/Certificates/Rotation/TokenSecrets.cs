@@ -1,9 +1,8 @@
 using System.Buffers.Text;
-using Masterplan.Activities.Keys;
+using Masterplan.Activities.Certificates.Keys;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Pki;
 
-namespace Masterplan.Activities.Rotation;
+namespace Masterplan.Activities.Certificates.Rotation;
 
 internal static class TokenSecrets
 {

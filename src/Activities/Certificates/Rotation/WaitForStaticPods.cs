@@ -1,9 +1,8 @@
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Rotation;
+namespace Masterplan.Activities.Certificates.Rotation;
 
 [Activity("Masterplan", "Nodes", "Waits until a node runs the static pods of its current files.", DisplayName = "Wait for static pods")]
 public sealed class WaitForStaticPods : NodeActivity, IUnplanned

@@ -1,15 +1,13 @@
 using System.Runtime.CompilerServices;
-using Masterplan.Activities.Cloud;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale;
 using Masterplan.Exoscale.InstanceTypes;
 using Masterplan.Exoscale.PrivateNetworks;
 using Masterplan.Exoscale.Quotas;
 
-namespace Masterplan.Activities.Provisioning;
+namespace Masterplan.Activities.Cloud.Provisioning;
 
 /// <summary>What the account has for a new machine. The ids are those that the ledger uses.</summary>
 internal sealed record CloudOffer(

@@ -1,21 +1,19 @@
-using Masterplan.Activities.Drains;
-using Masterplan.Activities.Ingress;
-using Masterplan.Activities.Interlocks;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.ControlPlane.Masters;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Lifecycle.Masters;
-using Masterplan.Activities.Masters;
+using Masterplan.Activities.Kubernetes.Ingress;
+using Masterplan.Activities.Nodes.Drains;
 using Masterplan.Activities.Nodes.WireGuard;
-using Masterplan.Activities.Provisioning;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Safeguards.Interlocks;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale.BlockStorage;
 using Masterplan.Exoscale.Instances;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Cloud;
+namespace Masterplan.Activities.Cloud.Provisioning;
 
 [Activity("Masterplan", "Cloud",
     "Deletes the instance of a node with its disk. Detaches its volumes first, and keeps them. "

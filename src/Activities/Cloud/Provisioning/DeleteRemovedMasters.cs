@@ -1,15 +1,13 @@
-using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.ControlPlane.Masters;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Masters;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Nodes.WireGuard;
-using Masterplan.Activities.Provisioning;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Lifecycle.Masters;
+namespace Masterplan.Activities.Cloud.Provisioning;
 
 [Activity("Masterplan", "Cloud",
     "Deletes the instances and Node objects of masters that have left etcd and the spec.",

@@ -1,18 +1,17 @@
 using System.Net;
 using System.Net.Sockets;
-using Masterplan.Activities.Cloud;
-using Masterplan.Activities.Ingress;
+using Masterplan.Activities.Certificates.Keys;
+using Masterplan.Activities.Certificates.Rotation;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Ingress;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Pki;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Rotation;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale.ElasticIps;
 
-namespace Masterplan.Activities.Provisioning;
+namespace Masterplan.Activities.Cloud.Provisioning;
 
 /// <summary>An API without an elastic IP, which clients reach at the masters' own addresses.</summary>
 internal static class DirectApi

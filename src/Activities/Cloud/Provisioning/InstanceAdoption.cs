@@ -1,12 +1,11 @@
-using Masterplan.Activities.Cloud;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Exoscale.Instances;
 using Masterplan.Exoscale.PrivateNetworks;
 
-namespace Masterplan.Activities.Provisioning;
+namespace Masterplan.Activities.Cloud.Provisioning;
 
 /// <summary>Makes an existing instance the machine of a node. It may be one that this run has just ordered.</summary>
 internal sealed class InstanceAdoption(ClusterScope scope, PlannedNode node, Instance instance)

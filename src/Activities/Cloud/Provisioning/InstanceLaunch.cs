@@ -1,19 +1,18 @@
 using System.Runtime.CompilerServices;
-using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Nodes.FirstContact;
 using Masterplan.Activities.Nodes.Ignition;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale;
 using Masterplan.Exoscale.Instances;
 using Masterplan.Exoscale.InstanceTypes;
 using Masterplan.Exoscale.Operations;
 
-namespace Masterplan.Activities.Provisioning;
+namespace Masterplan.Activities.Cloud.Provisioning;
 
 /// <summary>Orders a new machine for a node, and deletes the machines that are in its way.</summary>
 /// <remarks>The entry is the ledger's record of an earlier machine, if the node has had one.</remarks>

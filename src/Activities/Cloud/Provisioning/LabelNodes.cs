@@ -1,10 +1,12 @@
 using k8s.Models;
-using Masterplan.Activities.Drains;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Marks;
+using Masterplan.Activities.Nodes.Drains;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Kubernetes;
+namespace Masterplan.Activities.Cloud.Provisioning;
 
 [Activity("Masterplan", "Kubernetes",
     "Gives nodes the labels and taints of their role and pool, and removes old ones. "

@@ -1,11 +1,10 @@
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.FirstContact;
-using Masterplan.Activities.Provisioning;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Exoscale.Instances;
 
-namespace Masterplan.Activities.Cloud;
+namespace Masterplan.Activities.Cloud.Provisioning;
 
 [Activity("Masterplan", "Cloud",
     "Launches the instance of a node with Flatcar and waits until it runs. Adopts an existing one.",

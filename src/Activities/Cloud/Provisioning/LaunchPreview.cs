@@ -1,10 +1,8 @@
-using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Provisioning;
+namespace Masterplan.Activities.Cloud.Provisioning;
 
 /// <summary>Adds a launch to a plan. The cloud gets no order, so the plan has to assume the new machine and its first start.</summary>
 internal static class LaunchPreview

@@ -1,9 +1,9 @@
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Exoscale.Instances;
 
-namespace Masterplan.Activities.Provisioning;
+namespace Masterplan.Activities.Cloud.Provisioning;
 
 /// <summary>Saves the end of a master's Kubernetes audit log before its disk is deleted. No failure stops the deletion.</summary>
 internal static class MasterAuditLog

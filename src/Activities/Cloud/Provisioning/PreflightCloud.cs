@@ -1,20 +1,19 @@
 using System.Net;
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Etcd;
-using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.ControlPlane.Etcd;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale;
 using Masterplan.Exoscale.InstanceTypes;
 using Masterplan.Exoscale.PrivateNetworks;
 using Masterplan.Exoscale.Quotas;
 using Masterplan.Exoscale.Zones;
 
-namespace Masterplan.Activities.Cloud;
+namespace Masterplan.Activities.Cloud.Provisioning;
 
 public static class CloudPreflight
 {

@@ -1,10 +1,10 @@
-using Masterplan.Activities.Ingress;
-using Masterplan.Activities.Provisioning;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Kubernetes.Ingress;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Exoscale.ElasticIps;
 
-namespace Masterplan.Activities.Cloud;
+namespace Masterplan.Activities.Cloud.Provisioning;
 
 [Activity("Masterplan", "Cloud",
     "Reserves the elastic IP at which people reach the API servers, and that of ingress. "

@@ -1,9 +1,11 @@
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Cloud;
+namespace Masterplan.Activities.Cloud.Provisioning;
 
 [Activity("Masterplan", "Cloud",
     "Checks that neither Masterplan's state nor the cloud lists anything of the cluster, "

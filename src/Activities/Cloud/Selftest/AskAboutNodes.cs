@@ -1,13 +1,14 @@
-using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Artifacts;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Nodes.Reboots;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Selftest;
+namespace Masterplan.Activities.Cloud.Selftest;
 
 [Activity("Masterplan", "Self-test",
     "Tests the undocumented behaviour of Exoscale and Flatcar regarding nodes, addresses and buckets. "

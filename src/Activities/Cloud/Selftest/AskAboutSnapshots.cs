@@ -1,7 +1,6 @@
-using Masterplan.Activities.Cloud;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Selftest;
+namespace Masterplan.Activities.Cloud.Selftest;
 
 [Activity("Masterplan", "Self-test",
     "Tries what Exoscale's documentation leaves open about snapshots, on small volumes of its own. "

@@ -1,7 +1,7 @@
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Selftest;
+namespace Masterplan.Activities.Cloud.Selftest;
 
 /// <summary>Each trial touches only an object of its own.</summary>
 internal sealed class BucketTrials(ClusterScope scope, string named)

@@ -1,10 +1,9 @@
-using Masterplan.Activities.Cloud;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Exoscale;
 using Masterplan.Exoscale.Operations;
 
-namespace Masterplan.Activities.Selftest;
+namespace Masterplan.Activities.Cloud.Selftest;
 
 /// <summary>Generations rely on these answers. The groups are free, and the teardown deletes any that a crash leaves.</summary>
 internal sealed class GroupTrial(ClusterScope scope)

@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Selftest;
+namespace Masterplan.Activities.Cloud.Selftest;
 
 /// <summary>An assumption about Exoscale or Flatcar that their documentation does not settle.</summary>
 internal sealed record OpenQuestion(string Id, string Text)

@@ -1,9 +1,9 @@
-using Masterplan.Activities.Lifecycle;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Nodes.Reboots;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Selftest;
+namespace Masterplan.Activities.Cloud.Selftest;
 
 [Activity("Masterplan", "Self-test",
     "Marks each node of the self-test as waiting for a reboot, as an update of Flatcar does.",

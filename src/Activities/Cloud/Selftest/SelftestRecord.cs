@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 
-namespace Masterplan.Activities.Selftest;
+namespace Masterplan.Activities.Cloud.Selftest;
 
 /// <summary>The newest self-test. It outlives its cluster, whose other records end with the teardown.</summary>
 internal sealed record SelftestRecord(string Cluster, string Spec, bool IsRehearsal, DateTimeOffset BeganAt)

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Masterplan.Activities.Selftest;
+namespace Masterplan.Activities.Cloud.Selftest;
 
 /// <summary>
 /// The status is <c>passed</c>, <c>failed</c> or <c>skipped</c>. While a self-test lasts, it may also be

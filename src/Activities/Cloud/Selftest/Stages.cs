@@ -1,6 +1,6 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 
-namespace Masterplan.Activities.Selftest;
+namespace Masterplan.Activities.Cloud.Selftest;
 
 /// <summary>The stages of a self-test. A report lists each of them, also one that an edit has removed.</summary>
 internal static class Stages

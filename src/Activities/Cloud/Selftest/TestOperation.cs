@@ -1,7 +1,7 @@
-using Masterplan.Activities.Steps;
-using Masterplan.Activities.Upgrades;
+using Masterplan.Activities.Safeguards.Coordination;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Selftest;
+namespace Masterplan.Activities.Cloud.Selftest;
 
 [Activity("Masterplan", "Self-test",
     "Runs an operation on the self-test's cluster. The stage fails unless its run succeeds.",

@@ -1,9 +1,10 @@
-using Masterplan.Activities.Ingress;
+using Masterplan.Activities.Kubernetes.Ingress;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Selftest;
+namespace Masterplan.Activities.Cloud.Selftest;
 
 [Activity("Masterplan", "Self-test",
     "Waits until the self-test's page answers with a text, through the elastic IP and the ingress controller.",

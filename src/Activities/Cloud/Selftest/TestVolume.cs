@@ -1,8 +1,9 @@
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Selftest;
+namespace Masterplan.Activities.Cloud.Selftest;
 
 [Activity("Masterplan", "Self-test",
     "Waits until a pod has the self-test's volume, and a file on it contains a text.",

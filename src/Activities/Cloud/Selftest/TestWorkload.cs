@@ -1,11 +1,12 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Applications;
 using Masterplan.Activities.Backups;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Kubernetes.Applications;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Selftest;
+namespace Masterplan.Activities.Cloud.Selftest;
 
 /// <summary>A Deployment of the self-test, with the other objects of its manifest.</summary>
 internal sealed partial class TestWorkload(ClusterScope scope, KubernetesApi api, string name)

@@ -1,7 +1,8 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Selftest;
+namespace Masterplan.Activities.Cloud.Selftest;
 
 /// <summary>Runs an operation for a step, as a run of its own with all its checks.</summary>
 internal static class TestedOperation

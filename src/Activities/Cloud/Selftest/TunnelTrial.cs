@@ -2,9 +2,9 @@ using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.WireGuard;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Selftest;
+namespace Masterplan.Activities.Cloud.Selftest;
 
 /// <summary>Sends pod traffic through WireGuard. A cluster without encryption has it only during this trial.</summary>
 internal sealed class TunnelTrial(ClusterScope scope)

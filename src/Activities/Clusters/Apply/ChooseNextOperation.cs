@@ -1,8 +1,7 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Apply;
+namespace Masterplan.Activities.Clusters.Apply;
 
 [Activity("Masterplan", "Clusters",
     "Checks the next operation of an apply with its caller's role, and waits until it may start.",

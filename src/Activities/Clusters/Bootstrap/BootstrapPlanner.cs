@@ -1,13 +1,12 @@
-using Masterplan.Activities.Bootstrap;
-using Masterplan.Activities.Plans;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Plans;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Activities.Lifecycle.Planning;
+namespace Masterplan.Activities.Clusters.Bootstrap;
 
 /// <summary>
 /// Looks at the cloud, the nodes and the Kubernetes objects. It changes and stores nothing.

@@ -1,8 +1,8 @@
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Health.Notifications;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Lifecycle;
+namespace Masterplan.Activities.Clusters.Bootstrap;
 
 [Activity("Masterplan", "Notifications",
     "Finds the clusters that have no active run, if a channel would receive their drift.",

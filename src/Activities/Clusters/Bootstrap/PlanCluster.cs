@@ -1,15 +1,14 @@
 using Masterplan.Activities.Backups;
 using Masterplan.Activities.Cloud;
-using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
 using Masterplan.Activities.Upgrades;
 using Masterplan.Activities.Upgrades.Patches;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Lifecycle;
+namespace Masterplan.Activities.Clusters.Bootstrap;
 
 [Activity("Masterplan", "Clusters",
     "Reads, checks and stores a cluster's spec, and lists the nodes and groups that it describes.",

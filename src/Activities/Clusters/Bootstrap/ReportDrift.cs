@@ -1,10 +1,9 @@
-using Masterplan.Activities.Lifecycle.Planning;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Health.Notifications;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Lifecycle;
+namespace Masterplan.Activities.Clusters.Bootstrap;
 
 [Activity("Masterplan", "Notifications",
     "Compares a cluster with its spec, as `plan` does, and reports differences. Changes nothing.",

@@ -1,14 +1,13 @@
-using Masterplan.Activities.Applications;
 using Masterplan.Activities.Cloud;
-using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Provisioning;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Cloud.Provisioning;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Kubernetes.Applications;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Upgrades;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Bootstrap;
+namespace Masterplan.Activities.Clusters.Bootstrap;
 
 /// <summary>
 /// Refuses what a bootstrap could not apply, before its spec is stored.

@@ -1,7 +1,7 @@
-using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Nodes.Drains;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Lifecycle.Planning;
+namespace Masterplan.Activities.Clusters.Plans;
 
 /// <summary>
 /// Losses are what the steps destroy for good. Drift is what differs from the spec and stays.

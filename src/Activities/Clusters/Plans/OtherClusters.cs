@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Workflows.Scopes;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Activities.Plans;
+namespace Masterplan.Activities.Clusters.Plans;
 
 /// <summary>A part of a preview: one further preview for each other cluster on which the workflow's steps work.</summary>
 internal sealed class OtherClusters

@@ -1,6 +1,6 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 
-namespace Masterplan.Activities.Lifecycle.Planning;
+namespace Masterplan.Activities.Clusters.Plans;
 
 /// <summary>
 /// One change of a run. Kind and text are as the run records them. The action is create, change, restart, revert or delete.

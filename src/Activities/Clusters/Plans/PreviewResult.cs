@@ -1,11 +1,8 @@
-using Masterplan.Activities.Drains;
-using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Lifecycle.Planning;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Nodes.Drains;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Plans;
+namespace Masterplan.Activities.Clusters.Plans;
 
 /// <summary>Turns a preview whose walk has ended into a plan.</summary>
 internal sealed class PreviewResult(Preview preview)

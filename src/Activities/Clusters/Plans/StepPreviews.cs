@@ -1,10 +1,9 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Activities.Plans;
+namespace Masterplan.Activities.Clusters.Plans;
 
 /// <summary>
 /// Previews the single steps of a workflow, and sorts their faults into obstacles and parts that were not reached.

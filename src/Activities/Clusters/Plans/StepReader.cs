@@ -1,9 +1,8 @@
-using Masterplan.Activities.Lifecycle.Planning;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Plans;
+namespace Masterplan.Activities.Clusters.Plans;
 
 /// <summary>Sorts the changes of a preview by node, and says what each does.</summary>
 internal sealed class StepReader(Preview preview, bool onlyReverts)

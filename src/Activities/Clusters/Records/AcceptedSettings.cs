@@ -1,6 +1,6 @@
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>
 /// The settings with which nodes have been healthy. Every step renders these, not those of the spec, so a bad

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>An id has the backup's time and kind, so that a bucket's list shows both.</summary>
 internal static partial class BackupIds

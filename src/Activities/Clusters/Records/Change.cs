@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json.Serialization;
 
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>
 /// One change of a cluster. Masterplan's own steps use <see cref="Of"/>, which renders the text.

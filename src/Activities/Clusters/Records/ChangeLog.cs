@@ -1,6 +1,6 @@
 using System.Linq.Expressions;
 
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>Changes are recorded before they are made, so that a killed host leaves no gap.</summary>
 public sealed class ChangeLog(IDbContextFactory<ClusterDatabase> databases, TimeProvider clock)

@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>Puts a change into words. No decision depends on them.</summary>
 internal static class ChangeText

@@ -1,6 +1,6 @@
 using Microsoft.EntityFrameworkCore.Storage.ValueConversion;
 
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Clusters.Records;
 
 public sealed class ClusterDatabase(DbContextOptions<ClusterDatabase> options) : DbContext(options)
 {

@@ -1,6 +1,6 @@
 using System.Data.Common;
 
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>For loops over all clusters, in which one broken cluster must not stop the others.</summary>
 public static class ClusterFaults

@@ -1,10 +1,10 @@
 using DbUp;
 using DbUp.Helpers;
 using DbUp.Sqlite.Helpers;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Microsoft.Data.Sqlite;
 
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>A SQLite file with the tables of <see cref="ClusterDatabase"/> alone, as the module for Elsa servers keeps one.</summary>
 internal static class ClusterFile

@@ -1,7 +1,6 @@
-using Masterplan.Activities.Keys;
-using Masterplan.Activities.Pki;
+using Masterplan.Activities.Certificates.Keys;
 
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Clusters.Records;
 
 public sealed partial class ClusterSecrets
 {
@@ -52,7 +51,7 @@ public sealed partial class ClusterSecrets
             CommonNames.ToDictionary(name => name.Key, name => factory.CreateAuthority(name.Value)),
             old.Signer is null ? null : factory.CreateAuthority("signer-ca"),
             CertificateFactory.CreateKeyPair(),
-            Records.SshKey.Create($"masterplan@{cluster}"));
+            Clusters.Records.SshKey.Create($"masterplan@{cluster}"));
         return new(old, next, new Dictionary<RotationStage, DateTimeOffset>());
     }
 

@@ -1,13 +1,13 @@
-using Masterplan.Activities.Pki;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Certificates.Keys;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Steps;
 using Org.BouncyCastle.Crypto.Generators;
 using Org.BouncyCastle.Crypto.Parameters;
 using Org.BouncyCastle.Crypto.Utilities;
 using Org.BouncyCastle.Security;
 using Org.BouncyCastle.Utilities.IO.Pem;
 
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Clusters.Records;
 
 public sealed partial class ClusterSecrets(ISecretStore store, CertificateFactory factory)
 {
@@ -64,7 +64,7 @@ public sealed partial class ClusterSecrets(ISecretStore store, CertificateFactor
 
     public void SaveEncryptionKeys(string cluster, IReadOnlyList<EncryptionKey> keys) => Save(cluster, Encryption, keys);
 
-    public SshKey SshKey(string cluster) => GetOrCreate(cluster, Ssh, () => Records.SshKey.Create($"masterplan@{cluster}"));
+    public SshKey SshKey(string cluster) => GetOrCreate(cluster, Ssh, () => Clusters.Records.SshKey.Create($"masterplan@{cluster}"));
 
     internal SshKey? FindSshKey(string cluster) => Find<SshKey>(cluster, Ssh);
 

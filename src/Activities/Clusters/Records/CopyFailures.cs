@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>
 /// Remembers that a cluster's backups could not be copied to its bucket, until a copy succeeds.

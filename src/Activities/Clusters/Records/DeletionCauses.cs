@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>Why a launch deletes an instance. Records and saved plans contain these values, so none may change.</summary>
 internal static class DeletionCauses

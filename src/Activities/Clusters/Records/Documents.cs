@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>Small records in JSON, which several runs and hosts may change at the same time.</summary>
 internal static class Documents

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>One state of a cluster's records. As texts, generations sort by age.</summary>
 /// <param name="Built">When the cluster was created. An earlier cluster may have had the same name.</param>

@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>The host's knowledge of the runs of users' own workflows. An Elsa server has none.</summary>
 internal interface IUsersRuns

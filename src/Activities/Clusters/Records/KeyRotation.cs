@@ -1,6 +1,6 @@
-using Masterplan.Activities.Pki;
+using Masterplan.Activities.Certificates.Keys;
 
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>Nodes at neighbouring stages work together. The numbers are stored.</summary>
 internal enum RotationStage

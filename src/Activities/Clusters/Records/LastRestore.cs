@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>The time that the cluster's last restore has undone. Its end is null while the data is only staged.</summary>
 internal sealed record LastRestore(DateTimeOffset BackupTakenAt, DateTimeOffset? RestoredAt)

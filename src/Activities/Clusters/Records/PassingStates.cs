@@ -1,6 +1,6 @@
 using Masterplan.Exoscale.Instances;
 
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Clusters.Records;
 
 internal static class PassingStates
 {

@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>The changes of Masterplan's own records that plans and runs list.</summary>
 internal static class RecordChanges

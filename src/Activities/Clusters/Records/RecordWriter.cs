@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>
 /// Executes the statements that many nodes' steps send at the same time. A host can commit them together.

@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>
 /// What runs hold, or have changed for a while.

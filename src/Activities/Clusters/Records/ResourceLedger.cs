@@ -1,6 +1,6 @@
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>Rows are written before a resource is requested, so that an interrupted request is found again by its name.</summary>
 public sealed class ResourceLedger(IDbContextFactory<ClusterDatabase> databases, TimeProvider clock)

@@ -1,6 +1,6 @@
 using System.IO.Compression;
 
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>The Kubernetes audit logs of deleted masters, packed with gzip. They are not among the records that go to a bucket.</summary>
 internal sealed class SavedAuditLogs(ISecretStore store, string cluster)

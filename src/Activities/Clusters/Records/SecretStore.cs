@@ -1,7 +1,7 @@
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Microsoft.AspNetCore.DataProtection;
 
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>The key ring is kept elsewhere, so a copy of the database reveals nothing.</summary>
 public sealed class SecretStore(IDbContextFactory<ClusterDatabase> databases, IDataProtector protector) : ISecretStore

@@ -1,4 +1,6 @@
-namespace Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Specs;
+
+namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>
 /// What a change concerns. Records and saved plans contain these values, so none may change.

@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>
 /// The last change of a cluster's Kubernetes version.

@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>
 /// The state of each cluster's last upgrade.

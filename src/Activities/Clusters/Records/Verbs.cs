@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>What a change does. Records and saved plans contain these values, so none may change.</summary>
 internal static class Verbs

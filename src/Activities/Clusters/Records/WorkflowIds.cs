@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>The shipped workflows whose runs some steps or the simulator have to recognize.</summary>
 public static class WorkflowIds

@@ -1,6 +1,6 @@
 using System.ComponentModel;
 
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 public sealed record AccessSpec
 {

@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>How much aliases may repeat, in all texts that share it. A few lines can otherwise expand to gigabytes.</summary>
 internal sealed class AliasBudget(int mostValues, int mostCharacters)

@@ -1,6 +1,6 @@
 using System.ComponentModel;
 
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>The fields that the user's own manifests and charts have in common.</summary>
 public abstract record ApplicationSpec : SpecItem

@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>Who may disrupt a node when. The steps and the simulator's check both read this table.</summary>
 internal sealed record CalendarRule(string Work, bool NeedsWindow, bool WaitsInFreeze)

@@ -1,6 +1,6 @@
 using System.ComponentModel;
 
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>Every member has a default, so an empty file is a complete spec.</summary>
 public sealed record ClusterSpec

@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 using System.ComponentModel;
 using System.Reflection;
 
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 public static class ClusterSpecSchema
 {

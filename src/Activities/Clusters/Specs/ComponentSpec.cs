@@ -1,6 +1,6 @@
 using System.ComponentModel;
 
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>The user's own settings of a component that runs as a static pod.</summary>
 public sealed record ComponentSpec

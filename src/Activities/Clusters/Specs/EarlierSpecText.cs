@@ -1,6 +1,6 @@
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>
 /// Earlier releases read null as a string and a list as an empty label. They ignored all that followed an empty first document.

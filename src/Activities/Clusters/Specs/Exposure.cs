@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>An unsafe value of a spec's field. Earlier releases had such defaults.</summary>
 /// <param name="Field">A spec that names this field has chosen the value.</param>

@@ -1,9 +1,9 @@
 using System.ComponentModel;
 using System.Net;
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 public sealed record FirewallRuleSpec : SpecItem
 {

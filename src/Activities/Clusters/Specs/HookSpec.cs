@@ -1,7 +1,7 @@
 using System.ComponentModel;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 public sealed record HookSpec : SpecItem
 {

@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>JSON objects in a row, as jq prints them. YAML has neither such rows nor JSON's surrogate pairs.</summary>
 internal static class JsonDocuments

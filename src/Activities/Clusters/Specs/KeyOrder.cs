@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>
 /// A mapping keeps the order that the cluster has, until its content changes.

@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 internal static class KnownZones
 {

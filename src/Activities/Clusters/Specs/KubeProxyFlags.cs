@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>With --config, kube-proxy ignores all flags but those of its log. So each other flag becomes its field in that file.</summary>
 internal static class KubeProxyFlags

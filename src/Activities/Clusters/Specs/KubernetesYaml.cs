@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>Reads YAML 1.1 as kubectl and Helm do: 0644 is octal, yes is a Boolean, and keys can be merged.</summary>
 internal sealed partial class KubernetesYaml(string text, bool allowsDuplicateKeys, AliasBudget aliases)

@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 public readonly record struct MaintenanceWindow(DateTimeOffset Opens, DateTimeOffset Closes)
 {

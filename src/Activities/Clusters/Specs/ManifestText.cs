@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using YamlDotNet.Core;
 
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>Reads and writes the Kubernetes objects of users.</summary>
 internal static partial class ManifestText

@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>Finds the field, command or option that a misspelt word means.</summary>
 public static class NearestName

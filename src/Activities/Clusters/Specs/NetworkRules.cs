@@ -1,8 +1,8 @@
 using System.Net;
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>The rules for a spec's address ranges and ports.</summary>
 internal static class NetworkRules

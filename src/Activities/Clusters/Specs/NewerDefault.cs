@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>A field that a cluster's spec does not name, and for which a new cluster would get another value.</summary>
 public sealed record NewerDefault(string Field, string Current, string Default, bool IsAdoptable)

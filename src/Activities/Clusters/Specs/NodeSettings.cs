@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>The user's own settings that apply to the nodes of one pool. Stored as JSON.</summary>
 internal sealed record NodeSettings

@@ -1,6 +1,6 @@
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>The setting that admits an unsupported Kubernetes, for tests on machines that can get no newer one.</summary>
 internal static class OldestKubernetes

@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>The rules of a spec field: what a change does to an existing cluster, and who may make it. Every field has them.</summary>
 [AttributeUsage(AttributeTargets.Property)]

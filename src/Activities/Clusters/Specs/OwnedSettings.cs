@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>The flags, fields, sysctls and paths on which Masterplan relies. A name that ends with * is a prefix.</summary>
 internal static class OwnedSettings

@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>
 /// The versions and images that a new cluster gets. A cluster keeps its own until somebody adopts newer defaults.

@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>The values of fields that a cluster's record lacks, because an earlier release wrote it.</summary>
 public static class ReleasedDefaults

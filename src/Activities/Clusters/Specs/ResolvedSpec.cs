@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>A spec that is ready to be stored: the user's text, the value of every field, and these values as they are stored.</summary>
 public sealed record ResolvedSpec(string Yaml, ClusterSpec Spec, string Resolved)

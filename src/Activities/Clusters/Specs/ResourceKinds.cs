@@ -1,4 +1,6 @@
-namespace Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
+
+namespace Masterplan.Activities.Clusters.Specs;
 
 public static class ResourceKinds
 {

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>Manifests, the values of charts and health checks name a stored secret as ${secret:NAME}.</summary>
 public static partial class SecretReferences

@@ -1,7 +1,7 @@
 using System.Reflection;
 using System.Text.RegularExpressions;
 
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>Reads flags, feature gates and sysctls: a mapping, or a list of name=value as on a command line.</summary>
 internal sealed partial class SettingsReader(PropertyInfo member, string path, Action<string, SpecNode, string> refuse)

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>Checks the settings of components and pools. Only the programs know their flags, and they are asked before a change.</summary>
 internal static partial class SettingsRules

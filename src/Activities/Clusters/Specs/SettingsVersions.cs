@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>
 /// A change of the flags, units or files of nodes restarts what reads them. So it gets a new version, which existing clusters adopt on

@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>A field that differs between two specs. A value is null if that spec lacks the field.</summary>
 internal sealed record FieldChange(string Path, string? From, string? To)

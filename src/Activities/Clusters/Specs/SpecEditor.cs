@@ -1,6 +1,6 @@
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>Everything else stays as it was written, comments included.</summary>
 public static class SpecEditor

@@ -1,6 +1,6 @@
 using System.Reflection;
 
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>
 /// One value of a spec. The path has the index of a pool, as in workerPools[0].count. The key has its name, which survives a new order.

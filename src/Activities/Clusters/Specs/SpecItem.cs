@@ -1,6 +1,6 @@
 using System.Collections;
 
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>An item of a list in a spec, such as a firewall rule. The list counts as one field, and has the rules for a change.</summary>
 public abstract record SpecItem

@@ -1,8 +1,8 @@
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>Values and characters count as often as aliases repeat them.</summary>
 internal sealed record SpecLimits(int Characters, int Depth, int Aliases, int Values, int Pools)

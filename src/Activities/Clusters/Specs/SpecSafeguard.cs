@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>A field that can protect a cluster more than its default does, so that omitting it would end that protection.</summary>
 /// <param name="Path">The field.</param>

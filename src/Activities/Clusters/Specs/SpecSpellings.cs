@@ -2,7 +2,7 @@ using System.Reflection;
 using System.Text.RegularExpressions;
 using Masterplan.Runtime.Json;
 
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>
 /// The spellings that have only one meaning. Each was refused by earlier releases, so none changes a stored spec.

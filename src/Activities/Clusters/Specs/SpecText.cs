@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
 using System.Text.Unicode;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>Turns a file, as editors and shells save it, into text that a YAML parser reads.</summary>
 public static partial class SpecText

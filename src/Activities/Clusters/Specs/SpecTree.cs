@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>A mapping of any shape that another program reads, such as a chart's values. Its scalars keep their types.</summary>
 [JsonConverter(typeof(Converter))]

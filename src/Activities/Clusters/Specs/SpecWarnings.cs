@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>Values that are likely to cause trouble. Releases have accepted them, so they are not refused.</summary>
 internal static class SpecWarnings

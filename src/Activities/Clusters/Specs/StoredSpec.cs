@@ -1,6 +1,6 @@
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>
 /// The spec of an existing cluster: the user's text, completed with the values that the cluster got. Reading checks no rule and never

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>The parser reports where it gave up. This finds the place that the user has to change.</summary>
 internal sealed partial record SyntaxFault(int Line, int Column, string Cause)

@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
 using Cronos;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>Checks the spec's triggers. Only a host can check their workflows and inputs.</summary>
 internal static partial class TriggerRules

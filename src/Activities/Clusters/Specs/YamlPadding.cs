@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>
 /// Turns the tabs and no-break spaces that editors and web pages put into YAML's structure into spaces.

@@ -1,10 +1,9 @@
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Etcd;
+namespace Masterplan.Activities.ControlPlane.Etcd;
 
 /// <summary>A port that another process holds. etcd ends if it cannot open one of its ports, even that of its metrics.</summary>
 internal sealed record BusyEtcdPort(string Node, EtcdCluster Etcd, int Port, string Process)

@@ -1,10 +1,10 @@
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Etcd;
+namespace Masterplan.Activities.ControlPlane.Etcd;
 
 // An API server compacts with a write, which a full etcd refuses. This step needs neither an API server nor a snapshot.
 [Activity("Masterplan", "etcd", "Drops the history of an etcd cluster, returns the space one member at a time with the leader last, "

@@ -1,10 +1,10 @@
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Etcd;
+namespace Masterplan.Activities.ControlPlane.Etcd;
 
 [Activity("Masterplan", "etcd", "Returns unused space of both etcd clusters to the "
     + "disk, one member at a time and the leader last. Skipped while another run changes the cluster.", DisplayName = "Defragment etcd")]

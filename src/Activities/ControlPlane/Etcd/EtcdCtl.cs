@@ -1,11 +1,10 @@
 using System.Text.Encodings.Web;
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Certificates.Keys;
 using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Pki;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Etcd;
+namespace Masterplan.Activities.ControlPlane.Etcd;
 
 /// <summary>Only nodes may connect to etcd, so etcdctl runs on a master.</summary>
 public sealed class EtcdCtl(INode node, EtcdCluster cluster, IReadOnlyList<KeyValuePair<string, string>> masters)

@@ -1,10 +1,9 @@
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Etcd;
+namespace Masterplan.Activities.ControlPlane.Etcd;
 
 [Activity("Masterplan", "etcd",
     "Waits until an etcd cluster has a quorum, or until all of its members are healthy. Only then may a member be removed.",

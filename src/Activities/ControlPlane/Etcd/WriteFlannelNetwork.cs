@@ -1,11 +1,11 @@
+using Masterplan.Activities.Certificates.Keys;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Pki;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Etcd;
+namespace Masterplan.Activities.ControlPlane.Etcd;
 
 [Activity("Masterplan", "etcd",
     "Writes the pod network into infra-etcd, where every flanneld reads it. Nodes may change only their subnets there.",

@@ -1,11 +1,11 @@
-using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.ControlPlane.Etcd;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Masters;
+namespace Masterplan.Activities.ControlPlane.Masters;
 
 /// <summary>Writes that are on their way to a stopping leader time out, so another member leads first.</summary>
 internal static class EtcdLeadership

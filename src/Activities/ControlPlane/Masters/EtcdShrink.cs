@@ -1,10 +1,10 @@
-using Masterplan.Activities.Etcd;
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.ControlPlane.Etcd;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Masters;
+namespace Masterplan.Activities.ControlPlane.Masters;
 
 /// <summary>The next change of an etcd cluster from which masters leave. No change may cost the quorum.</summary>
 internal abstract record EtcdShrink

@@ -1,8 +1,8 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Cloud;
+namespace Masterplan.Activities.ControlPlane.Masters;
 
 [Activity("Masterplan", "Cloud",
     "Finds the masters for which a changed spec asks for another type or disk. "

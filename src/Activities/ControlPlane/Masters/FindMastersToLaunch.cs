@@ -1,8 +1,8 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.ControlPlane.Etcd;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Etcd;
+namespace Masterplan.Activities.ControlPlane.Masters;
 
 /// <summary>etcd accepts no new member while another one is dead, so lost masters come back together.</summary>
 [Activity("Masterplan", "Clusters", "Lists a master, and the other masters that are deleted or have yet to join.",

@@ -1,10 +1,12 @@
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.ControlPlane.Etcd;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Etcd;
+namespace Masterplan.Activities.ControlPlane.Masters;
 
 [Activity("Masterplan", "etcd",
     "Adds a master to etcd clusters that run already, without a vote at first. Does nothing for original members.",

@@ -1,11 +1,11 @@
-using Masterplan.Activities.Etcd;
+using Masterplan.Activities.ControlPlane.Etcd;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Masters;
+namespace Masterplan.Activities.ControlPlane.Masters;
 
 /// <summary>Steps that run side by side change one master at a time, and only while all of etcd is healthy.</summary>
 internal sealed class MasterChange(ClusterScope scope, string name)

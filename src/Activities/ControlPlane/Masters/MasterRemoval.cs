@@ -1,6 +1,7 @@
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.ControlPlane.Masters;
 
 /// <summary>The masters with the highest numbers leave.</summary>
 public sealed record MasterRemoval(IReadOnlyList<string> Staying, IReadOnlyList<string> Leaving)

@@ -1,9 +1,7 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Lifecycle.Masters;
+namespace Masterplan.Activities.ControlPlane.Masters;
 
 public abstract class MasterRemovalActivity : ClusterActivity
 {

@@ -1,13 +1,13 @@
-using Masterplan.Activities.Masters;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Lifecycle.Masters;
+namespace Masterplan.Activities.ControlPlane.Masters;
 
 /// <summary>One step changes both etcd and the spec, so that a cancelled run hardly ever leaves them with different masters.</summary>
 [Activity("Masterplan", "etcd",

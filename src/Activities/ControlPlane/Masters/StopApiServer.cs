@@ -1,12 +1,13 @@
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Lifecycle.Masters;
+namespace Masterplan.Activities.ControlPlane.Masters;
 
 [Activity("Masterplan", "Nodes",
     "Stops the API server, controller manager and scheduler of a master. "

@@ -1,14 +1,11 @@
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Masters;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Lifecycle.Masters;
+namespace Masterplan.Activities.ControlPlane.Masters;
 
 [Activity("Masterplan", "etcd",
     "Waits until the masters that stay have healthy etcd members and ready API servers.",

@@ -1,10 +1,9 @@
-using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Rules;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Diagnosis;
+namespace Masterplan.Activities.Health.Diagnosis;
 
 /// <summary>Asks the observer and the rule of `status` whether a machine for which a step waits is stopped, deleted or silent.</summary>
 internal static class MachineDiagnosis

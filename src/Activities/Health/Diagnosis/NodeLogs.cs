@@ -1,13 +1,13 @@
-using Masterplan.Activities.Health;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Artifacts;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Runbooks;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Safeguards.Frames;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Diagnosis;
+namespace Masterplan.Activities.Health.Diagnosis;
 
 /// <summary>Reads the last errors of the units and static pods that do not run, on the nodes for which a step waits.</summary>
 internal static class NodeLogs

@@ -1,9 +1,8 @@
-using Masterplan.Activities.Health;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Diagnosis;
+namespace Masterplan.Activities.Health.Diagnosis;
 
 /// <summary>Decides which nodes may keep a step waiting. The snapshot needs only the part Nodes.</summary>
 /// <param name="cause">Of the wait.</param>

@@ -1,10 +1,10 @@
-using Masterplan.Activities.Etcd;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Runbooks;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.ControlPlane.Etcd;
+using Masterplan.Activities.Workflows.Runbooks;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Diagnosis;
+namespace Masterplan.Activities.Health.Diagnosis;
 
 /// <summary>Looks at the machines, ports and logs that the cause of a wait points to.</summary>
 internal sealed class WaitDiagnosis(ClusterRegistry registry) : IWaitDiagnosis

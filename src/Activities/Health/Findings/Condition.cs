@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Activities.Nodes.Programs;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Health.Findings;
 
@@ -32,7 +32,7 @@ internal sealed record Condition(string Key, string Part, string? Node = null)
 
     /// <summary>For a machine that is stopped, deleted or silent: the cause of every step that waits for it.</summary>
     [JsonIgnore]
-    public Steps.Cause.OfNode? Loss { get; init; }
+    public Workflows.Steps.Cause.OfNode? Loss { get; init; }
 
     public IReadOnlyList<Remedy> Remedies { get; init; } = [];
 

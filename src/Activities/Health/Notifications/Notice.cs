@@ -1,7 +1,7 @@
-using Masterplan.Activities.Steps;
 using System.Text.Json.Serialization;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Notifications;
+namespace Masterplan.Activities.Health.Notifications;
 
 /// <summary>The content of a notification.</summary>
 public sealed record Notice(string Subject, string Message)

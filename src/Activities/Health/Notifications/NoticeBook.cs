@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Notifications;
+namespace Masterplan.Activities.Health.Notifications;
 
 /// <summary>The open problems and the unsent messages. It is stored as one document, so that both change together.</summary>
 internal sealed class NoticeBook

@@ -1,9 +1,9 @@
 using System.Net.Mail;
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Notifications;
+namespace Masterplan.Activities.Health.Notifications;
 
 /// <summary>A receiver of all notifications. Its address is a secret, because it often contains a token or a password.</summary>
 public sealed partial record NotificationChannel(string Name, string Kind, string Address)

@@ -1,7 +1,7 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Activities.Notifications;
+namespace Masterplan.Activities.Health.Notifications;
 
 /// <summary>Stores notifications before it sends them, so that neither a crash nor a receiver's outage loses one.</summary>
 public sealed class Notifier(

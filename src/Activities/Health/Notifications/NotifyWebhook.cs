@@ -1,6 +1,6 @@
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Lifecycle;
+namespace Masterplan.Activities.Health.Notifications;
 
 [Activity("Masterplan", "Webhooks",
     "Sends the state of a run to a receiver by HTTP POST, and repeats it until the answer is 2xx.",

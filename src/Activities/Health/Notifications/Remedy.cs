@@ -1,6 +1,6 @@
 using System.ComponentModel;
 
-namespace Masterplan.Activities.Notifications;
+namespace Masterplan.Activities.Health.Notifications;
 
 /// <summary>
 /// One way out of a problem, as data beside its text. If the case <c>When</c> applies, a person does the work <c>ByHand</c>, or runs the

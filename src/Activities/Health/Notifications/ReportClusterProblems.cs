@@ -1,6 +1,6 @@
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Notifications;
+namespace Masterplan.Activities.Health.Notifications;
 
 [Activity("Masterplan", "Notifications",
     "Reports overdue backups, failed copies to a bucket, expiring certificates and unreadable clusters, and the end of each.",

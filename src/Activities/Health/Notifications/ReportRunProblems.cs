@@ -1,6 +1,6 @@
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Notifications;
+namespace Masterplan.Activities.Health.Notifications;
 
 [Activity("Masterplan", "Notifications", "Reports workflows with a suspended or failed run, and those that work again.",
     DisplayName = "Report suspended and failed runs")]

@@ -1,6 +1,6 @@
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Notifications;
+namespace Masterplan.Activities.Health.Notifications;
 
 [Activity("Masterplan", "Notifications", "Sends the stored notifications. Undelivered ones are kept for the next run.",
     DisplayName = "Send notifications")]

@@ -1,8 +1,7 @@
-using Masterplan.Activities.Health;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health.Findings;
-using Masterplan.Activities.Specs;
 
-namespace Masterplan.Activities.Repair;
+namespace Masterplan.Activities.Health.Repair;
 
 /// <summary>Says in the finding of a failed node whether its repair is coming, and when.</summary>
 internal static class ComingRepair

@@ -1,10 +1,9 @@
-using Masterplan.Activities.Drains;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Nodes.Drains;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Repair;
+namespace Masterplan.Activities.Health.Repair;
 
 [Activity("Masterplan", "Repair",
     "Decides whether to replace a worker that is not Ready. "

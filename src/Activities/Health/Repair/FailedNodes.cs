@@ -1,14 +1,12 @@
 using k8s.Models;
-using Masterplan.Activities.Health;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Kubernetes.Marks;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Repair;
+namespace Masterplan.Activities.Health.Repair;
 
 /// <summary>The time is that of the last change of its condition Ready. A node without a Node object has none.</summary>
 internal sealed record UnhealthyNode(string Name, string Why, DateTimeOffset? ChangedAt = null);

@@ -1,14 +1,13 @@
 using System.Collections.Concurrent;
-using Masterplan.Activities.Etcd;
-using Masterplan.Activities.Health;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.ControlPlane.Etcd;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Activities.Nodes.WireGuard;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Repair;
+namespace Masterplan.Activities.Health.Repair;
 
 [Activity("Masterplan", "Repair",
     "Checks the nodes of all clusters, and finds the clusters with a node to repair. Reports what it may not repair. "

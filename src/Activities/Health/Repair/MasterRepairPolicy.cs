@@ -1,9 +1,8 @@
-using Masterplan.Activities.Health;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Specs;
 using Masterplan.Exoscale.Instances;
 
-namespace Masterplan.Activities.Repair;
+namespace Masterplan.Activities.Health.Repair;
 
 /// <summary>Decides whether a master is repaired without a person. Each obstacle is a sentence, and null allows the step.</summary>
 internal static class MasterRepairPolicy

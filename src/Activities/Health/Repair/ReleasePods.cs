@@ -1,14 +1,14 @@
 using k8s.Models;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Kubernetes.Marks;
-using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Kubernetes.Workloads;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale.Instances;
 
-namespace Masterplan.Activities.Repair;
+namespace Masterplan.Activities.Health.Repair;
 
 [Activity("Masterplan", "Repair",
     "Marks a stopped worker as out of service, deletes its pods, and waits until its volumes are free for other nodes.",

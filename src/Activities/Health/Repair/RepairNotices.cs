@@ -1,7 +1,7 @@
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Health.Notifications;
 
-namespace Masterplan.Activities.Repair;
+namespace Masterplan.Activities.Health.Repair;
 
 /// <summary>The notifications about the nodes of one cluster.</summary>
 internal sealed class RepairNotices(ClusterPlan plan)

@@ -1,6 +1,6 @@
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 
-namespace Masterplan.Activities.Repair;
+namespace Masterplan.Activities.Health.Repair;
 
 /// <summary>Decides which worker is repaired at this moment, and how far its repair may go.</summary>
 internal sealed class RepairPolicy(ClusterSpec spec, DateTimeOffset now)

@@ -1,6 +1,7 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Repair;
+namespace Masterplan.Activities.Health.Repair;
 
 /// <summary>What the checks and repairs of one cluster remember. All times are those of the checks.</summary>
 internal sealed class RepairRecord

@@ -1,8 +1,8 @@
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Health.Notifications;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Repair;
+namespace Masterplan.Activities.Health.Repair;
 
 [Activity("Masterplan", "Repair", "Records the result of this run's repair, and sends one notification about it.",
     DisplayName = "Report repair")]

@@ -1,10 +1,10 @@
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Repair;
+namespace Masterplan.Activities.Health.Repair;
 
 [Activity("Masterplan", "Repair", "Restarts the kubelet of a worker that is not Ready, and containerd if it has stopped.",
     DisplayName = "Restart kubelet")]

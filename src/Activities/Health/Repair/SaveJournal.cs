@@ -1,10 +1,12 @@
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Repair;
+namespace Masterplan.Activities.Health.Repair;
 
 [Activity("Masterplan", "Repair",
     "Saves the end of a worker's journal for the support bundle, once in a run. Does nothing if the machine does not answer.",

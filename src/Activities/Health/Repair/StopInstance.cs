@@ -1,10 +1,10 @@
 using Masterplan.Activities.Cloud;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Exoscale.Instances;
 
-namespace Masterplan.Activities.Repair;
+namespace Masterplan.Activities.Health.Repair;
 
 [Activity("Masterplan", "Repair", "Powers a worker off, so that nothing writes to its volumes.", DisplayName = "Stop instance")]
 [Needs(Need.Worker)]

@@ -1,9 +1,9 @@
-using Masterplan.Activities.AddOns;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Activities.Health.Rules;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Workflows.Steps;
 
 [assembly: HealthRule(typeof(AddOnRule), rank: 50)]
 

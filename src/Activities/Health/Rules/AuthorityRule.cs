@@ -1,9 +1,9 @@
+using Masterplan.Activities.Certificates.Keys;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Activities.Health.Rules;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Pki;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
 [assembly: HealthRule(typeof(AuthorityRule), rank: 80)]
 

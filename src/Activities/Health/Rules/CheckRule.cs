@@ -1,8 +1,8 @@
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Rules;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
 [assembly: HealthRule(typeof(CheckRule), rank: 70)]
 

@@ -1,10 +1,9 @@
 using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Rules;
-using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Kubernetes.Ingress;
 using Masterplan.Exoscale.SecurityGroups;
 
 [assembly: HealthRule(typeof(CloudNetworkRule), rank: 13)]

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Health.Findings;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Health.Notifications;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Health.Rules;
 

@@ -1,8 +1,7 @@
-using Masterplan.Activities.AddOns;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Specs;
 using static Masterplan.Activities.Health.Traffic.UsageKinds;
 
 namespace Masterplan.Activities.Health.Rules;

@@ -1,9 +1,9 @@
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Rules;
-using Masterplan.Activities.Ingress;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Kubernetes.Ingress;
 
 [assembly: HealthRule(typeof(ElasticIpRule), rank: 12)]
 

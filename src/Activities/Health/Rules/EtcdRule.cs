@@ -1,10 +1,10 @@
-using Masterplan.Activities.Etcd;
+using Masterplan.Activities.ControlPlane.Etcd;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
 [assembly: HealthRule(typeof(EtcdRule), rank: 30)]
 

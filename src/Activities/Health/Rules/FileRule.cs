@@ -2,7 +2,7 @@ using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
 [assembly: HealthRule(typeof(FileRule), rank: 42)]
 

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using Masterplan.Activities.Health.Findings;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Kubernetes.AddOns;
-using Masterplan.Activities.Notifications;
 
 namespace Masterplan.Activities.Health.Rules;
 

@@ -1,12 +1,12 @@
 using k8s.Models;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
 [assembly: HealthRule(typeof(NodeRule), rank: 40)]
 

@@ -1,7 +1,7 @@
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Activities.Health.Rules;
-using Masterplan.Activities.Notifications;
 
 [assembly: HealthRule(typeof(ObjectRule), rank: 45)]
 

@@ -1,8 +1,8 @@
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Nodes.Programs;
-using Masterplan.Activities.Notifications;
 
 [assembly: HealthRule(typeof(ProgramRule), rank: 15)]
 

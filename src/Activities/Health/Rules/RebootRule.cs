@@ -1,10 +1,10 @@
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Activities.Health.Rules;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Reboots;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Nodes.Reboots;
+using Masterplan.Activities.Safeguards.Reservations;
 
 [assembly: HealthRule(typeof(RebootRule), rank: 85)]
 

@@ -1,9 +1,9 @@
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Health.Usage;
-using Masterplan.Activities.Notifications;
 
 [assembly: HealthRule(typeof(ReportRule), rank: 57)]
 

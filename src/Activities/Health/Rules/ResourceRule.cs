@@ -1,9 +1,9 @@
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Specs;
 
 [assembly: HealthRule(typeof(ResourceRule), rank: 20)]
 

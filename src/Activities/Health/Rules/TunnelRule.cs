@@ -1,10 +1,10 @@
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Nodes.WireGuard;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
 [assembly: HealthRule(typeof(TunnelRule), rank: 43)]
 

@@ -1,10 +1,10 @@
 using Masterplan.Activities.Health.Findings;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Health.Usage;
 using Masterplan.Activities.Kubernetes.Admission;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using static Masterplan.Activities.Health.Traffic.UsageKinds;
 
 namespace Masterplan.Activities.Health.Rules;

@@ -1,9 +1,9 @@
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Activities.Health.Rules;
 using Masterplan.Activities.Health.Usage;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Workflows.Scopes;
 
 [assembly: HealthRule(typeof(UserObjectRule), rank: 70)]
 

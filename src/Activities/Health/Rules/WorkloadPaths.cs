@@ -1,8 +1,8 @@
 using k8s.Models;
-using Masterplan.Activities.AddOns;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Health.Usage;
-using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Kubernetes.Marks;
 using Masterplan.Activities.Nodes.Files;
 
 namespace Masterplan.Activities.Health.Rules;

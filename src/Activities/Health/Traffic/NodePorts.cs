@@ -1,7 +1,7 @@
 using k8s.Models;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Kubernetes.Workloads;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Health.Traffic;
 

@@ -1,6 +1,6 @@
 using k8s.Models;
-using Masterplan.Activities.AddOns;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Kubernetes.Workloads;
 
 namespace Masterplan.Activities.Health.Traffic;
 

@@ -1,12 +1,11 @@
 using k8s.Models;
-using Masterplan.Activities.AddOns;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Kubernetes.Admission;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
-using Masterplan.Activities.Workloads;
-using static Masterplan.Activities.AddOns.TrafficProbeAddOn;
+using Masterplan.Activities.Kubernetes.Workloads;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
+using static Masterplan.Activities.Kubernetes.AddOns.TrafficProbeAddOn;
 
 namespace Masterplan.Activities.Health.Traffic;
 

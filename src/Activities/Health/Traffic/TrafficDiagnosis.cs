@@ -1,5 +1,5 @@
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health.Findings;
-using Masterplan.Activities.Specs;
 using static Masterplan.Activities.Health.Traffic.TrafficParts;
 
 namespace Masterplan.Activities.Health.Traffic;

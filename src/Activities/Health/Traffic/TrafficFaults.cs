@@ -1,9 +1,9 @@
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health.Findings;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Activities.Kubernetes.Admission;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using static Masterplan.Activities.Health.Traffic.TrafficParts;
 
 namespace Masterplan.Activities.Health.Traffic;

@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
 using k8s.Models;
-using Masterplan.Activities.AddOns;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Health.Traffic;
 

@@ -1,9 +1,9 @@
 using k8s.Models;
-using Masterplan.Activities.AddOns;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Health.Traffic;
 

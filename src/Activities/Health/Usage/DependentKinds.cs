@@ -1,7 +1,7 @@
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Admission;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Health.Usage;
 

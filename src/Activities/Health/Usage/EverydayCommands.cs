@@ -1,8 +1,8 @@
 using System.Net;
 using k8s.Models;
-using Masterplan.Activities.AddOns;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Kubernetes.Admission;
 
 namespace Masterplan.Activities.Health.Usage;

@@ -1,7 +1,7 @@
 using k8s.Models;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health.Traffic;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Kubernetes.Workloads;
 
 namespace Masterplan.Activities.Health.Usage;
 

@@ -1,5 +1,5 @@
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Health.Usage;
 

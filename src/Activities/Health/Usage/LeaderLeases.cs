@@ -1,8 +1,8 @@
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Health.Usage;
 

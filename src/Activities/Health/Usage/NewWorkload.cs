@@ -1,6 +1,6 @@
-using Masterplan.Activities.AddOns;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Kubernetes.Admission;
 
 namespace Masterplan.Activities.Health.Usage;

@@ -1,9 +1,9 @@
 using k8s.Models;
-using Masterplan.Activities.AddOns;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Health.Usage;
 

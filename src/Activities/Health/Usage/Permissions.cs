@@ -1,7 +1,7 @@
-using Masterplan.Activities.AddOns;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Kubernetes.AddOns;
 
 namespace Masterplan.Activities.Health.Usage;
 

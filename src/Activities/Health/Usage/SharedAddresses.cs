@@ -1,8 +1,9 @@
 using k8s.Models;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Ingress;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Health.Usage;
 

@@ -1,8 +1,8 @@
 using System.Net;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Health.Usage;
 

@@ -1,8 +1,8 @@
 using System.Net;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health.Traffic;
-using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Nodes.Connections;
 
 namespace Masterplan.Activities.Health.Usage;
 

@@ -1,12 +1,10 @@
-using Masterplan.Activities.Keys;
-using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.AddOns;
-using Masterplan.Activities.Pki;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Certificates.Keys;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.AddOns;
+namespace Masterplan.Activities.Kubernetes.AddOns;
 
 /// <summary>
 /// An add-on is the manifest NAME.yaml and a record that derives from this one, both in this folder.

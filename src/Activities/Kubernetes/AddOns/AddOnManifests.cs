@@ -1,5 +1,4 @@
-using Masterplan.Activities.AddOns;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 
 namespace Masterplan.Activities.Kubernetes.AddOns;
 
@@ -16,7 +15,7 @@ public static class AddOnManifests
 
     public const string ClusterAutoscaler = "cluster-autoscaler";
 
-    public const string VolumeDriver = Workloads.ClaimLimits.Driver;
+    public const string VolumeDriver = Kubernetes.Workloads.ClaimLimits.Driver;
 
     public const string Certificate = "certificate";
     public const string Key = "key";

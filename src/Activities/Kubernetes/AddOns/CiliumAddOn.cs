@@ -1,7 +1,6 @@
-using Masterplan.Activities.Kubernetes.AddOns;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 
-namespace Masterplan.Activities.AddOns;
+namespace Masterplan.Activities.Kubernetes.AddOns;
 
 internal sealed record CiliumAddOn() : AddOn(AddOnManifests.Cilium, "Cilium")
 {

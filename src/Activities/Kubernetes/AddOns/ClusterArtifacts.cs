@@ -1,6 +1,5 @@
-using Masterplan.Activities.AddOns;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.Artifacts;
-using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Kubernetes.AddOns;
 

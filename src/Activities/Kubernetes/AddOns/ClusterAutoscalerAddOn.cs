@@ -1,9 +1,8 @@
-using Masterplan.Activities.Kubernetes.AddOns;
-using Masterplan.Activities.Pki;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Certificates.Keys;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.AddOns;
+namespace Masterplan.Activities.Kubernetes.AddOns;
 
 internal sealed record ClusterAutoscalerAddOn()
     : AddOn(AddOnManifests.ClusterAutoscaler, "cluster-autoscaler")

@@ -1,10 +1,9 @@
-using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Artifacts;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.AddOns;
+namespace Masterplan.Activities.Kubernetes.AddOns;
 
 /// <summary>
 /// The Gateway API's CRDs.

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 
-namespace Masterplan.Activities.AddOns;
+namespace Masterplan.Activities.Kubernetes.AddOns;
 
 /// <summary>Traefik's middleware that redirects to HTTPS, and the admission policy that gives it to each Ingress with TLS.</summary>
 internal static class HttpsRedirect

@@ -1,9 +1,7 @@
-using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.AddOns;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.AddOns;
+namespace Masterplan.Activities.Kubernetes.AddOns;
 
 internal sealed record IngressAddOn() : AddOn(AddOnManifests.Ingress, "the ingress controller")
 {

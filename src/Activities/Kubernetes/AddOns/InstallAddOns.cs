@@ -1,10 +1,8 @@
 using System.Runtime.ExceptionServices;
-using Masterplan.Activities.AddOns;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Kubernetes;
+namespace Masterplan.Activities.Kubernetes.AddOns;
 
 [Activity("Masterplan", "Kubernetes",
     "Applies the add-ons that the spec asks for, and removes those that it switches off.",

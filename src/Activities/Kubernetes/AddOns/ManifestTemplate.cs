@@ -1,8 +1,7 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 
-namespace Masterplan.Activities.AddOns;
+namespace Masterplan.Activities.Kubernetes.AddOns;
 
 /// <summary>An add-on's manifest, with placeholders as in {{podCidr}}.</summary>
 internal sealed class ManifestTemplate(string name)

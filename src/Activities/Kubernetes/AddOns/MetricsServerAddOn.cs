@@ -1,8 +1,7 @@
-using Masterplan.Activities.Kubernetes.AddOns;
-using Masterplan.Activities.Pki;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Certificates.Keys;
+using Masterplan.Activities.Clusters.Specs;
 
-namespace Masterplan.Activities.AddOns;
+namespace Masterplan.Activities.Kubernetes.AddOns;
 
 internal sealed record MetricsServerAddOn() : AddOn(AddOnManifests.MetricsServer, "metrics-server")
 {

@@ -1,13 +1,11 @@
 using k8s.Models;
-using Masterplan.Activities.AddOns;
-using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Kubernetes.Marks;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Kubernetes.Workloads;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Kubernetes;
+namespace Masterplan.Activities.Kubernetes.AddOns;
 
 [Activity("Masterplan", "Kubernetes",
     "Scales CoreDNS with the workers. "

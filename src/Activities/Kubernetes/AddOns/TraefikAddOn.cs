@@ -1,10 +1,8 @@
-using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Kubernetes.Workloads;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.AddOns;
+namespace Masterplan.Activities.Kubernetes.AddOns;
 
 internal sealed record TraefikAddOn() : AddOn(IngressRules.Traefik, "the ingress controller")
 {

@@ -1,6 +1,6 @@
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 
-namespace Masterplan.Activities.AddOns;
+namespace Masterplan.Activities.Kubernetes.AddOns;
 
 internal sealed record TrafficProbeAddOn() : AddOn(Id, "the traffic probe")
 {

@@ -1,6 +1,4 @@
-using Masterplan.Activities.Kubernetes;
-
-namespace Masterplan.Activities.AddOns;
+namespace Masterplan.Activities.Kubernetes.AddOns;
 
 /// <summary>
 /// Replicas, resources and the choice of default classes keep the value that somebody else gave them.

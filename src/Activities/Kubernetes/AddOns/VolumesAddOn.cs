@@ -1,10 +1,9 @@
-using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.AddOns;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.AddOns;
+namespace Masterplan.Activities.Kubernetes.AddOns;
 
 internal sealed record VolumesAddOn() : AddOn(AddOnManifests.Volumes, "the volume driver")
 {

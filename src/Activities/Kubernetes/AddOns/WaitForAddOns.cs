@@ -1,12 +1,10 @@
 using k8s.Models;
-using Masterplan.Activities.AddOns;
-using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Kubernetes.Marks;
+using Masterplan.Activities.Kubernetes.Workloads;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Kubernetes;
+namespace Masterplan.Activities.Kubernetes.AddOns;
 
 [Activity("Masterplan", "Kubernetes",
     "Waits until every Deployment of the add-ons has its replicas available.",

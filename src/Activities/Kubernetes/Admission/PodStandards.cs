@@ -1,4 +1,4 @@
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 
 namespace Masterplan.Activities.Kubernetes.Admission;
 

@@ -1,9 +1,7 @@
-using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Applications;
+namespace Masterplan.Activities.Kubernetes.Applications;
 
 /// <summary>A name is no proof of ownership. Only an entry with the field adopt may replace what somebody else has installed.</summary>
 internal sealed class Adoption(ClusterScope scope, ClusterObjects objects, Owners owners)

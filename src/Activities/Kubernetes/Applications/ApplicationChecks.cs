@@ -1,10 +1,9 @@
-using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.Artifacts;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Applications;
+namespace Masterplan.Activities.Kubernetes.Applications;
 
 /// <summary>Checks manifests and charts before their spec is stored.</summary>
 internal static class ApplicationChecks

@@ -1,8 +1,9 @@
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.Artifacts;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Applications;
+namespace Masterplan.Activities.Kubernetes.Applications;
 
 internal static class ApplicationDownloads
 {

@@ -1,10 +1,9 @@
-using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.Artifacts;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Applications;
+namespace Masterplan.Activities.Kubernetes.Applications;
 
 /// <summary>Brings the manifests and charts of a cluster to its spec. It throws <see cref="NotYetException"/> while it waits.</summary>
 internal sealed class ApplicationSync(ClusterScope scope, KubernetesApi api, IReadOnlyList<Inventory> inventories)

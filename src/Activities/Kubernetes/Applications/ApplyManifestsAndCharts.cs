@@ -1,8 +1,7 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Applications;
+namespace Masterplan.Activities.Kubernetes.Applications;
 
 [Activity("Masterplan", "Kubernetes", "Installs the spec's own manifests and Helm charts in their order, and removes those that left it.",
     DisplayName = "Apply manifests and charts")]

@@ -1,11 +1,10 @@
-using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Kubernetes.Workloads;
 using Masterplan.Activities.Nodes.Artifacts;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Applications;
+namespace Masterplan.Activities.Kubernetes.Applications;
 
 /// <summary>Runs Helm only for a change of the chart or its values. Drift is repaired from the release, so that no hook runs.</summary>
 internal sealed class ChartInstaller(ClusterScope scope, ClusterObjects objects, Inventory inventory, Owners owners)

@@ -1,11 +1,11 @@
-using Masterplan.Activities.AddOns;
-using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Kubernetes.Workloads;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Applications;
+namespace Masterplan.Activities.Kubernetes.Applications;
 
 /// <summary>An object's key, its path at the API server, and its state there. Live is null if it does not exist.</summary>
 internal sealed record FoundObject(ObjectKey Key, string Path, JsonObject? Live)

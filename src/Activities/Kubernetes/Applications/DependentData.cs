@@ -1,9 +1,7 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Applications;
+namespace Masterplan.Activities.Kubernetes.Applications;
 
 /// <summary>The claims that Kubernetes deletes together with another object.</summary>
 internal static class DependentData

@@ -1,8 +1,7 @@
 using System.IO.Compression;
-using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 
-namespace Masterplan.Activities.Applications;
+namespace Masterplan.Activities.Kubernetes.Applications;
 
 /// <summary>One revision of a release, from the Secret in which Helm stores it. A plan reads it without Helm.</summary>
 internal sealed class HelmRelease(JsonObject secret)

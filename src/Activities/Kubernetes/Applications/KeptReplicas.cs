@@ -1,7 +1,7 @@
-using Masterplan.Activities.Drains;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Nodes.Drains;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Applications;
+namespace Masterplan.Activities.Kubernetes.Applications;
 
 /// <summary>
 /// Kubernetes resets replicas to 1 when their only field manager stops applying them. People leave the field out for an autoscaler,

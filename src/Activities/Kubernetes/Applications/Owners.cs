@@ -1,6 +1,6 @@
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 
-namespace Masterplan.Activities.Applications;
+namespace Masterplan.Activities.Kubernetes.Applications;
 
 /// <summary>Knows which objects the spec wants, and which belong to entries that have left it.</summary>
 internal sealed class Owners(List<ApplicationSpec> entries, IReadOnlyList<Inventory> inventories)

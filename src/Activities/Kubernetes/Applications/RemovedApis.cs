@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Applications;
+namespace Masterplan.Activities.Kubernetes.Applications;
 
 /// <summary>
 /// Built-in kinds in versions that no supported Kubernetes serves.

@@ -1,9 +1,8 @@
-using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Admission;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Kubernetes.Workloads;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Applications;
+namespace Masterplan.Activities.Kubernetes.Applications;
 
 /// <summary>A stricter level leaves running pods alone, so a workload fails only when it needs its next pod.</summary>
 internal static class StricterPodSecurity

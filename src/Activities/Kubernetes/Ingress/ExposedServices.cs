@@ -1,8 +1,8 @@
-using Masterplan.Activities.AddOns;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Kubernetes.AddOns;
 
-namespace Masterplan.Activities.Kubernetes;
+namespace Masterplan.Activities.Kubernetes.Ingress;
 
 // Exoscale sends the traffic of a managed elastic IP to the workers' own addresses. kube-proxy accepts it
 // there for a second Service with the same pods, whose status lists these addresses.

@@ -1,12 +1,12 @@
-using Masterplan.Activities.AddOns;
 using Masterplan.Activities.Cloud;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Exoscale.ElasticIps;
 using Masterplan.Exoscale.Instances;
 
-namespace Masterplan.Activities.Ingress;
+namespace Masterplan.Activities.Kubernetes.Ingress;
 
 /// <summary>The managed elastic IP in front of the workers' ports 80 and 443.</summary>
 internal static class IngressAddress

@@ -1,13 +1,12 @@
-using Masterplan.Activities.AddOns;
-using Masterplan.Activities.Ingress;
-using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Exoscale.ElasticIps;
 using Masterplan.Exoscale.Instances;
 
-namespace Masterplan.Activities.Cloud;
+namespace Masterplan.Activities.Kubernetes.Ingress;
 
 [Activity("Masterplan", "Cloud",
     "Attaches the elastic IP of ingress to new workers, and waits until they serve it. Releases it if the spec has none.",

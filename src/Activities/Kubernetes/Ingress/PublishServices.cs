@@ -1,13 +1,13 @@
-using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Kubernetes.Workloads;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale.ElasticIps;
 using Masterplan.Exoscale.Instances;
 
-namespace Masterplan.Activities.Cloud;
+namespace Masterplan.Activities.Kubernetes.Ingress;
 
 [Activity("Masterplan", "Cloud",
     "Gives each Service of type LoadBalancer a managed elastic IP that leads to the workers. "

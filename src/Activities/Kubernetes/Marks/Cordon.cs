@@ -1,9 +1,8 @@
 using k8s.Models;
-using Masterplan.Activities.Kubernetes.Marks;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Kubernetes.Drain;
+namespace Masterplan.Activities.Kubernetes.Marks;
 
 public static class Cordon
 {

@@ -1,7 +1,7 @@
 using k8s.Models;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 
-namespace Masterplan.Activities.Kubernetes;
+namespace Masterplan.Activities.Kubernetes.Marks;
 
 public static class NodeMarks
 {

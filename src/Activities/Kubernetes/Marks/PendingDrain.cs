@@ -1,6 +1,7 @@
 using k8s;
 using k8s.Models;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Kubernetes.Marks;
 

@@ -1,8 +1,7 @@
 using k8s.Models;
-using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Workloads;
+namespace Masterplan.Activities.Kubernetes.Workloads;
 
 /// <summary>The claims that Exoscale's volume driver cannot serve. The API server accepts them, and their pods never start.</summary>
 internal static class ClaimLimits

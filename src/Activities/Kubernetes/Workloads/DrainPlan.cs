@@ -1,8 +1,7 @@
 using k8s.Models;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Kubernetes.Drain;
+namespace Masterplan.Activities.Kubernetes.Workloads;
 
 public static class DrainPlan
 {

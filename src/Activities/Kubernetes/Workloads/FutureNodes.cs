@@ -1,11 +1,10 @@
 using k8s;
 using k8s.Models;
-using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Kubernetes.Marks;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Specs;
 
-namespace Masterplan.Activities.Workloads;
+namespace Masterplan.Activities.Kubernetes.Workloads;
 
 /// <summary>The Node objects at one step of a run.</summary>
 internal sealed class FutureNodes(PresentCluster present, ClusterMoment moment)

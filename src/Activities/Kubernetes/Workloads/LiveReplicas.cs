@@ -1,8 +1,6 @@
 using k8s.Models;
-using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.Drain;
 
-namespace Masterplan.Activities.Workloads;
+namespace Masterplan.Activities.Kubernetes.Workloads;
 
 /// <summary>
 /// The replicas of a workload. Its pods are read only on demand, because there may be many.

@@ -1,7 +1,6 @@
 using k8s.Models;
-using Masterplan.Activities.Kubernetes;
 
-namespace Masterplan.Activities.Workloads;
+namespace Masterplan.Activities.Kubernetes.Workloads;
 
 /// <summary>
 /// The scheduler's rules that need no look at other workloads. It may still find a node too full.

@@ -1,7 +1,6 @@
-using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Workloads;
+namespace Masterplan.Activities.Kubernetes.Workloads;
 
 /// <summary>
 /// The API server's dry run knows neither the range of node ports nor the run's other Services.

@@ -1,8 +1,7 @@
 using k8s;
 using k8s.Models;
-using Masterplan.Activities.Kubernetes;
 
-namespace Masterplan.Activities.Workloads;
+namespace Masterplan.Activities.Kubernetes.Workloads;
 
 /// <summary>A pod in a forecast, and each successor that it gets.</summary>
 internal sealed class PlacedPod(WorkloadId owner, V1Pod pod)

@@ -1,10 +1,8 @@
 using k8s;
 using k8s.Models;
-using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Admission;
-using Masterplan.Activities.Kubernetes.Drain;
 
-namespace Masterplan.Activities.Workloads;
+namespace Masterplan.Activities.Kubernetes.Workloads;
 
 /// <summary>
 /// Where the pods run, as a run proceeds. It stands in for the scheduler and the controllers.

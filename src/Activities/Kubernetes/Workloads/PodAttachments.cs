@@ -1,7 +1,6 @@
 using k8s.Models;
-using Masterplan.Activities.Kubernetes;
 
-namespace Masterplan.Activities.Workloads;
+namespace Masterplan.Activities.Kubernetes.Workloads;
 
 /// <summary>Finds the volumes that pods attach. A claim without a volume counts for the driver of its StorageClass.</summary>
 internal sealed class PodAttachments(PresentCluster present, ClusterMoment? moment)

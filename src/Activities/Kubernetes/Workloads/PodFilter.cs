@@ -1,7 +1,6 @@
 using k8s.Models;
-using Masterplan.Activities.Kubernetes;
 
-namespace Masterplan.Activities.Workloads;
+namespace Masterplan.Activities.Kubernetes.Workloads;
 
 /// <summary>Why a node does not take a pod, in the order of the checks.</summary>
 internal enum Misfit

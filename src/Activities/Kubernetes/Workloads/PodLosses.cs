@@ -1,7 +1,7 @@
 using k8s.Models;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Workloads;
+namespace Masterplan.Activities.Kubernetes.Workloads;
 
 /// <summary>A replica gets another name and node with each drain. Consent to its loss also covers its successor.</summary>
 internal static class PodLosses

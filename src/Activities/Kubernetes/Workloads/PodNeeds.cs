@@ -1,8 +1,7 @@
-using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Admission;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Workloads;
+namespace Masterplan.Activities.Kubernetes.Workloads;
 
 /// <summary>What the pods of a workload need besides a node: their admission, and other objects.</summary>
 internal sealed class PodNeeds(

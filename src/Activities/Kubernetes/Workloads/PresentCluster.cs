@@ -1,9 +1,8 @@
 using k8s;
 using k8s.Models;
-using Masterplan.Activities.Kubernetes;
 using Masterplan.Exoscale.InstanceTypes;
 
-namespace Masterplan.Activities.Workloads;
+namespace Masterplan.Activities.Kubernetes.Workloads;
 
 /// <summary>What the scheduler sees before a run.</summary>
 internal sealed record PresentCluster(IReadOnlyList<V1Node> Nodes, IReadOnlyList<V1Pod> Pods)

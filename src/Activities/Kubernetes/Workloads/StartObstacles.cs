@@ -1,7 +1,6 @@
 using k8s.Models;
-using Masterplan.Activities.Kubernetes;
 
-namespace Masterplan.Activities.Workloads;
+namespace Masterplan.Activities.Kubernetes.Workloads;
 
 /// <summary>Why pods do not start. Null means that they may only need time.</summary>
 internal static class StartObstacles

@@ -1,7 +1,6 @@
 using k8s.Models;
-using Masterplan.Activities.Kubernetes;
 
-namespace Masterplan.Activities.Workloads;
+namespace Masterplan.Activities.Kubernetes.Workloads;
 
 /// <summary>A volume that a CSI driver attaches to the node of its pod.</summary>
 internal sealed record Attachment(string Driver, string Namespace, string Claim);

@@ -1,8 +1,7 @@
 using k8s.Models;
-using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Admission;
 
-namespace Masterplan.Activities.Workloads;
+namespace Masterplan.Activities.Kubernetes.Workloads;
 
 /// <summary>
 /// The ready pods of a webhook that fails closed, and that its own pods need to start.

@@ -1,8 +1,6 @@
 using k8s.Models;
-using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.Drain;
 
-namespace Masterplan.Activities.Workloads;
+namespace Masterplan.Activities.Kubernetes.Workloads;
 
 /// <summary>
 /// The pods of one controller that a drain would evict, on all nodes, with the objects that decide how they

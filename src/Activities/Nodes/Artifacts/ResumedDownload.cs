@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Headers;
+using Masterplan.Activities.Nodes.Connections;
 
 namespace Masterplan.Activities.Nodes.Artifacts;
 

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Nodes.Artifacts;
 

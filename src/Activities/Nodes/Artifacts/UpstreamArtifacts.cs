@@ -1,8 +1,9 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Nodes.Connections;
 
 namespace Masterplan.Activities.Nodes.Artifacts;
 

@@ -1,7 +1,6 @@
-using Masterplan.Activities.Nodes.Connections;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Nodes;
+namespace Masterplan.Activities.Nodes.Connections;
 
 /// <summary>
 /// Every read and change of a node goes through these calls. Lost connections and timeouts are transient.

@@ -1,8 +1,7 @@
-using Masterplan.Activities.Nodes.Connections;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 
-namespace Masterplan.Activities.Nodes;
+namespace Masterplan.Activities.Nodes.Connections;
 
 public interface INodeConnector
 {

@@ -1,6 +1,6 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 
-namespace Masterplan.Activities.Nodes;
+namespace Masterplan.Activities.Nodes.Connections;
 
 /// <summary>Missing folders get mode 0755, or 0700 for a file with mode 0600.</summary>
 public sealed record NodeFile(

@@ -1,9 +1,9 @@
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Kubernetes.Workloads;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Drains;
+namespace Masterplan.Activities.Nodes.Drains;
 
 /// <summary>The workloads that hold up a step. A skip of the step accepts them in this document.</summary>
 internal sealed record AwaitedWorkloads(string Document, IReadOnlyList<WorkloadId> Workloads)

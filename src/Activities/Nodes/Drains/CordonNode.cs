@@ -1,13 +1,14 @@
-using Masterplan.Activities.Hooks;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Marks;
+using Masterplan.Activities.Kubernetes.Workloads;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Hooks;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Kubernetes.Drain;
+namespace Masterplan.Activities.Nodes.Drains;
 
 [Activity("Masterplan", "Kubernetes", "Keeps new pods off a node. Does nothing if the node is not registered.",
     DisplayName = "Cordon node")]

@@ -1,12 +1,12 @@
 using k8s.Models;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Kubernetes.Marks;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Drains;
+namespace Masterplan.Activities.Nodes.Drains;
 
 /// <summary>Every drain reserves its node here, so that no workflow drains more nodes than allowed.</summary>
 internal sealed class DrainAdmission(ClusterScope scope, KubernetesApi api, V1Node node)

@@ -1,10 +1,9 @@
 using k8s.Models;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Kubernetes.Workloads;
 
-namespace Masterplan.Activities.Drains;
+namespace Masterplan.Activities.Nodes.Drains;
 
 /// <summary>Decides for the forecast and for the drain itself. So many of the drained nodes are cordoned at once.</summary>
 internal sealed class DrainForecast(ClusterPlan plan, IReadOnlyCollection<string> drained, int atOnce = 1)

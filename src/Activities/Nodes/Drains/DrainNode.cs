@@ -1,12 +1,11 @@
-using Masterplan.Activities.Drains;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Workloads;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Kubernetes.Drain;
+namespace Masterplan.Activities.Nodes.Drains;
 
 [Activity("Masterplan", "Kubernetes",
     "Cordons a node and drains it without breaking a PodDisruptionBudget. The node stays cordoned.",

@@ -1,13 +1,13 @@
 using k8s.Models;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Kubernetes.Marks;
+using Masterplan.Activities.Kubernetes.Workloads;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Drains;
+namespace Masterplan.Activities.Nodes.Drains;
 
 /// <summary>The drains of a previewed run. What they do to a workload is known only when all are listed.</summary>
 internal sealed class DrainPreview

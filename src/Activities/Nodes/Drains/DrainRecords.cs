@@ -1,8 +1,8 @@
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Kubernetes.Workloads;
 
-namespace Masterplan.Activities.Drains;
+namespace Masterplan.Activities.Nodes.Drains;
 
 /// <summary>The surge pod of a Deployment, for the drain of one node.</summary>
 internal sealed record ExtraReplica(WorkloadId Workload, string Run, string Node, IReadOnlyList<RaisedField> Fields)

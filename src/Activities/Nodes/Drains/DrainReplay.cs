@@ -1,9 +1,9 @@
 using k8s.Models;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Kubernetes.Workloads;
 
-namespace Masterplan.Activities.Drains;
+namespace Masterplan.Activities.Nodes.Drains;
 
 /// <summary>The drain of a node. Without a node, new NoExecute taints evict the pods.</summary>
 internal sealed record PlannedDrain(string? Node, ClusterMoment Moment);

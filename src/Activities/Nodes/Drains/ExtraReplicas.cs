@@ -1,11 +1,11 @@
 using k8s.Models;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Kubernetes.Marks;
+using Masterplan.Activities.Kubernetes.Workloads;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Drains;
+namespace Masterplan.Activities.Nodes.Drains;
 
 /// <summary>One attempt of one drain: holds back a Deployment's pods until another replica serves, and adds one if there is none.</summary>
 internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Node node, LastReplicas last)

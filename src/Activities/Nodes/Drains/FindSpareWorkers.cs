@@ -1,9 +1,8 @@
-using Masterplan.Activities.Drains;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Lifecycle.Spares;
+namespace Masterplan.Activities.Nodes.Drains;
 
 [Activity("Masterplan", "Clusters", "Lists the cluster's surge nodes, also those that an earlier run has left.",
     DisplayName = "Find surge nodes")]

@@ -1,9 +1,7 @@
-using Masterplan.Activities.Drains;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Lifecycle.Spares;
+namespace Masterplan.Activities.Nodes.Drains;
 
 [Activity("Masterplan", "Clusters", "Removes surge nodes whose instances are gone from Masterplan's state.",
     DisplayName = "Forget surge nodes")]

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Kubernetes;
 
-namespace Masterplan.Activities.Drains;
+namespace Masterplan.Activities.Nodes.Drains;
 
 /// <summary>
 /// A Job counts an evicted pod as a failed one, unless its podFailurePolicy says otherwise.

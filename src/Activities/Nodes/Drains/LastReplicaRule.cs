@@ -1,7 +1,7 @@
 using k8s.Models;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Kubernetes.Workloads;
 
-namespace Masterplan.Activities.Drains;
+namespace Masterplan.Activities.Nodes.Drains;
 
 /// <summary>Decides whether the drain of a node may evict all of its pods of a workload.</summary>
 internal sealed record LastReplicaRule(V1Node Node, bool IsForGood)

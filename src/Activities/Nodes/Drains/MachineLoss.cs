@@ -1,7 +1,6 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Drains;
+namespace Masterplan.Activities.Nodes.Drains;
 
 /// <summary>The deletion of a node's machine needs consent, even if Kubernetes knows of no data on its disk.</summary>
 internal static class MachineLoss

@@ -1,10 +1,10 @@
 using k8s.Models;
+using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Marks;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Kubernetes.Drain;
+namespace Masterplan.Activities.Nodes.Drains;
 
 [Activity("Masterplan", "Kubernetes",
     "Taints workers with PreferNoSchedule until they are uncordoned, so that evicted pods avoid them.",

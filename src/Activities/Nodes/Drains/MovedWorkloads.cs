@@ -1,7 +1,8 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Kubernetes.Workloads;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Drains;
+namespace Masterplan.Activities.Nodes.Drains;
 
 /// <summary>The ready pods of a workload that may leave a node, by uid.</summary>
 internal sealed record Move(WorkloadId Workload, string Node, IReadOnlyList<string> Pods)

@@ -1,12 +1,12 @@
 using k8s.Models;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Kubernetes.Marks;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Kubernetes.Workloads;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Drains;
+namespace Masterplan.Activities.Nodes.Drains;
 
 /// <summary>
 /// Evicts only the pods that it finds at its start. A pod that tolerates the cordon would return without end.

@@ -1,10 +1,8 @@
-using Masterplan.Activities.Drains;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Lifecycle.Spares;
+namespace Masterplan.Activities.Nodes.Drains;
 
 [Activity("Masterplan", "Clusters",
     "Names and records the surge nodes that maintenance.maxSurge and the account's quota allow for the drains of some workers.",

@@ -1,7 +1,7 @@
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Kubernetes.Workloads;
 
-namespace Masterplan.Activities.Drains;
+namespace Masterplan.Activities.Nodes.Drains;
 
 /// <summary>A number in an object's spec that a drain raises, with the entries of managedFields that owned it before.</summary>
 internal sealed record RaisedField(string Path, string Uid, string Name, int From, int To, JsonArray Owners)

@@ -1,9 +1,8 @@
-using Masterplan.Activities.Drains;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Kubernetes.Drain;
+namespace Masterplan.Activities.Nodes.Drains;
 
 [Activity("Masterplan", "Kubernetes",
     "Removes the surge pods that interrupted drains have left. "

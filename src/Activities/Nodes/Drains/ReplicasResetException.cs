@@ -1,6 +1,6 @@
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Kubernetes.Drain;
+namespace Masterplan.Activities.Nodes.Drains;
 
 public sealed class ReplicasResetException(string message)
     : MasterplanException(message, isTransient: false, exitCode: 7)

@@ -1,11 +1,10 @@
 using k8s.Models;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Kubernetes.Workloads;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Drains;
+namespace Masterplan.Activities.Nodes.Drains;
 
 /// <summary>The drain that a turn owes its node. A branch can miss it, and a person can undo it.</summary>
 internal sealed class TurnDrain(ClusterScope scope, string node, OwedDrain owed, ActivityExecutionContext keeper)

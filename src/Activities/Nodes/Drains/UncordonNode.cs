@@ -1,13 +1,14 @@
 using k8s.Models;
-using Masterplan.Activities.Drains;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Marks;
+using Masterplan.Activities.Kubernetes.Workloads;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Kubernetes.Drain;
+namespace Masterplan.Activities.Nodes.Drains;
 
 [Activity("Masterplan", "Kubernetes", "Allows new pods on a node again. A cordon that a person set stays.",
     DisplayName = "Uncordon node")]

@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Kubernetes.Workloads;
 
-namespace Masterplan.Activities.Kubernetes.Drain;
+namespace Masterplan.Activities.Nodes.Drains;
 
 /// <summary>What drains do to a workload. The outcome is moves, interrupted or blocks.</summary>
 public sealed record WorkloadForecast(

@@ -1,10 +1,10 @@
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Driver;
+namespace Masterplan.Activities.Nodes.Driver;
 
 /// <summary>Changes a worker's haproxy, and keeps its ports open meanwhile.</summary>
 internal sealed class HaproxyChange(ClusterScope scope, INode node, NodeConfiguration desired)

@@ -1,14 +1,14 @@
-using Masterplan.Activities.Drains;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.ControlPlane.Masters;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Masters;
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Nodes.Drains;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Driver;
+namespace Masterplan.Activities.Nodes.Driver;
 
 /// <summary>
 /// Takes a node through the stages of <see cref="NodeOrder"/>, up to the first stage that has to wait.

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Nodes.Files;
 
-namespace Masterplan.Activities.Driver;
+namespace Masterplan.Activities.Nodes.Driver;
 
 /// <summary>The order in which the files, units and static pods of a node change. No step has an order of its own.</summary>
 internal static class NodeOrder

@@ -1,9 +1,10 @@
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Driver;
+namespace Masterplan.Activities.Nodes.Driver;
 
 /// <summary>Follows a restart of kube-proxy, until its rules are complete.</summary>
 /// <remarks>A step that reverts its change restarts the kubelet and kube-proxy twice. Each restart gets the full time.</remarks>

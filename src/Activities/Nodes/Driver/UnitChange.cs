@@ -1,12 +1,11 @@
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Driver;
+namespace Masterplan.Activities.Nodes.Driver;
 
 /// <summary>Changes the files and units of a node.</summary>
 internal sealed class UnitChange(ClusterScope scope, INode node, NodeConfiguration desired)

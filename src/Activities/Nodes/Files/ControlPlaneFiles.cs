@@ -1,7 +1,8 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Nodes.Files;
 

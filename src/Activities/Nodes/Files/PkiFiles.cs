@@ -1,5 +1,6 @@
-using Masterplan.Activities.Pki;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Certificates.Keys;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Nodes.Connections;
 
 namespace Masterplan.Activities.Nodes.Files;
 

@@ -1,4 +1,5 @@
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Nodes.Connections;
 
 namespace Masterplan.Activities.Nodes.Files;
 

@@ -1,9 +1,7 @@
-using Masterplan.Activities.Nodes.FirstContact;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Nodes;
+namespace Masterplan.Activities.Nodes.FirstContact;
 
 [Activity("Masterplan", "Nodes",
     "Names the master that is launched alone, if no instance of the image has answered yet.",

@@ -1,7 +1,7 @@
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Nodes.Ignition;
 

@@ -1,4 +1,5 @@
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Nodes.Programs;
 

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Nodes.Connections;
+
 namespace Masterplan.Activities.Nodes.Programs;
 
 /// <summary>Tries programs on a node, with one command. trial.sh is its other half.</summary>

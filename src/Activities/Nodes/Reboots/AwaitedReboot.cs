@@ -1,6 +1,7 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Reboots;
+namespace Masterplan.Activities.Nodes.Reboots;
 
 /// <summary>The first node that waits for a reboot, and when a window first found it. The node is null if none waits.</summary>
 internal sealed record AwaitedReboot(string? Node, DateTimeOffset Since)

@@ -1,8 +1,7 @@
-using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Reboots;
+namespace Masterplan.Activities.Nodes.Reboots;
 
 /// <summary>Keeps nodes from rebooting into a version of Flatcar that another node has not survived.</summary>
 internal static class FailedUpdates

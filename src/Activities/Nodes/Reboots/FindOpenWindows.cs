@@ -1,9 +1,8 @@
-using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Reboots;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Lifecycle;
+namespace Masterplan.Activities.Nodes.Reboots;
 
 [Activity("Masterplan", "Clusters",
     "Finds the clusters with an open maintenance window and a node that waits for a reboot. "

@@ -1,10 +1,9 @@
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Reboots;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Etcd;
+namespace Masterplan.Activities.Nodes.Reboots;
 
 [Activity("Masterplan", "etcd",
     "Releases locksmith's reboot semaphore for a node, and records how long the node took.",

@@ -1,12 +1,11 @@
-using Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Nodes.Ignition;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Nodes;
+namespace Masterplan.Activities.Nodes.Reboots;
 
 [Activity("Masterplan", "Nodes",
     "Switches Flatcar's own updates off or on, as the spec says. Installs a pinned version, which the next reboot activates.",

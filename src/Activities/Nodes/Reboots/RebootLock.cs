@@ -1,9 +1,10 @@
 using System.Text.Json.Serialization;
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.ControlPlane.Etcd;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
 
-namespace Masterplan.Activities.Etcd;
+namespace Masterplan.Activities.Nodes.Reboots;
 
 public sealed class RebootLock(
     ClusterRegistry registry, ResourceLedger ledger, INodeConnector nodes, ClusterSecrets secrets)

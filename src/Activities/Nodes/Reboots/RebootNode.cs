@@ -1,18 +1,16 @@
-using Masterplan.Activities.AddOns;
-using Masterplan.Activities.Drains;
-using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.ControlPlane.Masters;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Masters;
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Nodes.Drains;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Reboots;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Lifecycle;
+namespace Masterplan.Activities.Nodes.Reboots;
 
 [Activity("Masterplan", "Nodes",
     "Reboots a node that needs it, and waits until all its units run again.",

@@ -1,11 +1,10 @@
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Etcd;
+namespace Masterplan.Activities.Nodes.Reboots;
 
 [Activity("Masterplan", "etcd",
     "Takes locksmith's reboot semaphore in infra-etcd for a node; waits while another machine holds it.",

@@ -1,7 +1,8 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Reboots;
+namespace Masterplan.Activities.Nodes.Reboots;
 
 /// <summary>The last reboot into a version of Flatcar. The version is empty if the node did not name it.</summary>
 internal sealed record UpdateTrial(string Version, string Node, string Run, string? Instance)

@@ -1,15 +1,13 @@
-using Masterplan.Activities.Driver;
-using Masterplan.Activities.Etcd;
-using Masterplan.Activities.Masters;
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.ControlPlane.Masters;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Nodes.Driver;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Nodes.WireGuard;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Lifecycle;
+namespace Masterplan.Activities.Nodes.Settings;
 
 [Activity("Masterplan", "Nodes",
     "Brings a node's files, units and static pods in line with the plan, and restarts only what changed.",

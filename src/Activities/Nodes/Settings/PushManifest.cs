@@ -1,13 +1,11 @@
-using Masterplan.Activities.AddOns;
-using Masterplan.Activities.Driver;
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Nodes.Driver;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Kubernetes;
+namespace Masterplan.Activities.Nodes.Settings;
 
 [Activity("Masterplan", "Kubernetes",
     "Applies an add-on's objects to the API server, or changes static pods on a node. "

@@ -1,10 +1,10 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Settings;
+namespace Masterplan.Activities.Nodes.Settings;
 
 /// <summary>
 /// Lets the programs of a version read the user's settings on a node, and end before they start anything. That finds unknown flags,

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Nodes.Connections;
 using Renci.SshNet;
 
 namespace Masterplan.Activities.Nodes.Ssh;

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Masterplan.Activities.Nodes.Connections;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Nodes.Ssh;
 

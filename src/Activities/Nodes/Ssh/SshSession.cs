@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Workflows.Steps;
 using Renci.SshNet;
 using Renci.SshNet.Common;
 

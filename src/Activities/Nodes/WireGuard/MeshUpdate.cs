@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Nodes.WireGuard;
 

@@ -1,5 +1,6 @@
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Nodes.WireGuard;
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Nodes.WireGuard;
 

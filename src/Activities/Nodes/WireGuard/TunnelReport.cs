@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Nodes.Connections;
 
 namespace Masterplan.Activities.Nodes.WireGuard;
 

@@ -1,9 +1,8 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Lifecycle;
+namespace Masterplan.Activities.Nodes.Workers;
 
 [Activity("Masterplan", "Clusters", "Fails if the node is not a worker of the cluster.",
     DisplayName = "Check worker")]

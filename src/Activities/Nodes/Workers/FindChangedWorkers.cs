@@ -1,9 +1,10 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Cloud;
+namespace Masterplan.Activities.Nodes.Workers;
 
 [Activity("Masterplan", "Cloud",
     "Finds the workers for which a changed spec asks for another type, disk or public address. "

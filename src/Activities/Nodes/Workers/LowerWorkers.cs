@@ -1,9 +1,8 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Lifecycle;
+namespace Masterplan.Activities.Nodes.Workers;
 
 [Activity("Masterplan", "Clusters",
     "Takes removed workers out of the cluster's spec: the number of workers falls, and gaps are skipped.",

@@ -1,9 +1,7 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Lifecycle;
+namespace Masterplan.Activities.Nodes.Workers;
 
 [Activity("Masterplan", "Clusters",
     "Lists the workers to remove: the named ones, or those with the highest numbers. The spec does not change.",

@@ -1,6 +1,7 @@
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Specs;
+namespace Masterplan.Activities.Nodes.Workers;
 
 public static class WorkerRemoval
 {

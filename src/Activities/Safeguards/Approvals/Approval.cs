@@ -1,7 +1,7 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 
-namespace Masterplan.Activities.Approvals;
+namespace Masterplan.Activities.Safeguards.Approvals;
 
 /// <summary>A question to a person about one plan for one state of a cluster.</summary>
 public sealed record Approval

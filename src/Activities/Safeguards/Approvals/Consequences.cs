@@ -1,12 +1,11 @@
-using Masterplan.Activities.Drains;
-using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Plans;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Plans;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Nodes.Drains;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Approvals;
+namespace Masterplan.Activities.Safeguards.Approvals;
 
 /// <summary>What a person should know before an approval, from a dry run of the run that asks.</summary>
 internal sealed class Consequences

@@ -1,11 +1,10 @@
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Health.Notifications;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Approvals;
+namespace Masterplan.Activities.Safeguards.Approvals;
 
 [Activity("Masterplan", "Approvals",
     "Asks the operators to approve a plan, and waits for the decision. A no ends the run, unless you connect its port.",

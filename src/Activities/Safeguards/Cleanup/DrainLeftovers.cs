@@ -1,8 +1,10 @@
-using Masterplan.Activities.Drains;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Nodes.Drains;
+using Masterplan.Activities.Safeguards.Reservations;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Activities.Kubernetes.Drain;
+namespace Masterplan.Activities.Safeguards.Cleanup;
 
 /// <summary>The surge pods and surge nodes of runs that end early.</summary>
 public sealed class DrainLeftovers(IServiceProvider services)

@@ -1,15 +1,16 @@
 using k8s.Models;
-using Masterplan.Activities.Drains;
-using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.Drain;
 using Masterplan.Activities.Kubernetes.Marks;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Kubernetes.Workloads;
+using Masterplan.Activities.Nodes.Drains;
+using Masterplan.Activities.Nodes.Reboots;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Lifecycle;
+namespace Masterplan.Activities.Safeguards.Cleanup;
 
 /// <summary>
 /// Undoes the temporary changes that no run reserves. A cancel leaves them if the cluster does not answer,

@@ -1,9 +1,9 @@
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Safeguards.Coordination;
 
 [Activity("Masterplan", "Clusters", "Takes the cluster's disruption lock; waits while another run holds it.",
     DisplayName = "Take disruption lock")]

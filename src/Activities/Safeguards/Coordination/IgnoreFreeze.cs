@@ -1,8 +1,8 @@
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Records.Claims;
+namespace Masterplan.Activities.Safeguards.Coordination;
 
 [Activity("Masterplan", "Actions",
     "Lets the following steps disrupt nodes in a freeze. Without it, they wait if a schedule, an endpoint or an event started the run.",

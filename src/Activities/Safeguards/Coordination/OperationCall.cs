@@ -1,8 +1,9 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Coordination;
+namespace Masterplan.Activities.Safeguards.Coordination;
 
 /// <summary>
 /// Starts an operation for a step, and follows it. The step's <paramref name="end"/> gets the run and its problem:

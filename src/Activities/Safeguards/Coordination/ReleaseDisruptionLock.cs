@@ -1,7 +1,7 @@
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Safeguards.Coordination;
 
 [Activity("Masterplan", "Clusters", "Releases the cluster's disruption lock.", DisplayName = "Release lock")]
 public sealed class ReleaseDisruptionLock : ClusterActivity, IUnplanned

@@ -1,11 +1,10 @@
-using Masterplan.Activities.Coordination;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Upgrades;
+namespace Masterplan.Activities.Safeguards.Coordination;
 
 [Activity("Masterplan", "Clusters",
     "Starts an operation as a run of its own, as soon as no other run of the cluster is in its way, "

@@ -1,10 +1,9 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Lifecycle;
+namespace Masterplan.Activities.Safeguards.Coordination;
 
 [Activity("Masterplan", "Clusters",
     "Waits until no other run of the cluster works or is at a node. Backups do not count.",

@@ -1,9 +1,9 @@
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Records.Claims;
+namespace Masterplan.Activities.Safeguards.Coordination;
 
 [Activity("Masterplan", "Actions",
     "Waits until a maintenance window of the spec is open, without a deadline. None opens in a freeze.",

@@ -1,17 +1,15 @@
 using System.ComponentModel;
-using Masterplan.Activities.Drains;
-using Masterplan.Activities.Etcd;
-using Masterplan.Activities.Frames;
-using Masterplan.Activities.Hooks;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.ControlPlane.Etcd;
+using Masterplan.Activities.Nodes.Drains;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Hooks;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Runbooks;
+namespace Masterplan.Activities.Safeguards.Frames;
 
 [Browsable(false)]
 [Activity("Masterplan", "Nodes",

@@ -1,11 +1,11 @@
 using System.ComponentModel;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Frames;
+namespace Masterplan.Activities.Safeguards.Frames;
 
 [Browsable(false)]
 [Activity("Masterplan", "Approvals",

@@ -1,8 +1,8 @@
 using System.Text.Json.Serialization;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Safeguards.Coordination;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Frames;
+namespace Masterplan.Activities.Safeguards.Frames;
 
 /// <summary>
 /// Runs a body between safeguards that no drawing contains.
@@ -24,7 +24,7 @@ public abstract class Frame : Activity, IFrame, IUnplanned
     /// <summary>The frame leaves these to a drawing that has them, because its author may need steps before them.</summary>
     private protected abstract IEnumerable<IActivity> Drawable { get; }
 
-    bool IFrame.RunsInBatches => Safeguards.Turns.ContainsKey(Around);
+    bool IFrame.RunsInBatches => SafeguardRules.Turns.ContainsKey(Around);
 
     bool IFrame.StandsInFor(string type) => !Drawn.Contains(type) && Drawable.Any(step => step.Type == type);
 

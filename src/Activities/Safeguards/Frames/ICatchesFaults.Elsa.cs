@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Frames;
+namespace Masterplan.Activities.Safeguards.Frames;
 
 /// <summary>Only our runtime uses it. On Elsa, the fault of a child is always an incident.</summary>
 internal interface ICatchesFaults

@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Frames;
+namespace Masterplan.Activities.Safeguards.Frames;
 
 /// <summary>A step that runs a turn for each of its nodes. Each method gets the context of that turn.</summary>
 internal interface INodeLoop

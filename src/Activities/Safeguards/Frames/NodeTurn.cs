@@ -1,18 +1,17 @@
 using System.ComponentModel;
 using System.Text.Json.Serialization;
-using Masterplan.Activities.Cloud;
-using Masterplan.Activities.Drains;
-using Masterplan.Activities.Etcd;
-using Masterplan.Activities.Frames;
-using Masterplan.Activities.Gates;
-using Masterplan.Activities.Hooks;
-using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Lifecycle;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Cloud.Provisioning;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Nodes.Drains;
+using Masterplan.Activities.Nodes.Reboots;
+using Masterplan.Activities.Nodes.Workers;
+using Masterplan.Activities.Safeguards.Coordination;
+using Masterplan.Activities.Safeguards.Gates;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Hooks;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Runbooks;
+namespace Masterplan.Activities.Safeguards.Frames;
 
 /// <summary>The one way to change a node: around a shipped workflow, or around the body of a loop.</summary>
 [Browsable(false)]
@@ -76,7 +75,7 @@ public sealed class NodeTurn : Frame, ICatchesFaults
 
     internal static TurnRules RulesOf(ActivityExecutionContext turn) =>
         LoopOf(turn)?.RulesOf(turn)
-        ?? Safeguards.Turns.GetValueOrDefault((turn.Activity as NodeTurn)?.Around ?? "")
+        ?? SafeguardRules.Turns.GetValueOrDefault((turn.Activity as NodeTurn)?.Around ?? "")
         ?? throw new StepInputException("Only 'For each node' runs this step.");
 
     protected override ValueTask ExecuteAsync(ActivityExecutionContext context)

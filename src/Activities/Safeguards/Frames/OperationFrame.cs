@@ -2,13 +2,13 @@ using System.Collections;
 using System.ComponentModel;
 using System.Text.Json.Serialization;
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Gates;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Safeguards.Coordination;
+using Masterplan.Activities.Safeguards.Gates;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Frames;
+namespace Masterplan.Activities.Safeguards.Frames;
 
 [Browsable(false)]
 [Activity("Masterplan", "Clusters", "Runs an operation between its opening and its ending.",
@@ -70,7 +70,7 @@ public sealed class OperationFrame : Frame
 
     private protected override IEnumerable<IActivity> Drawable => [_lock, _briefLock];
 
-    private OperationRules Rules => Safeguards.Operations[Around];
+    private OperationRules Rules => SafeguardRules.Operations[Around];
 
     internal static SpreadAddOns SpreadStep() => new()
     {

@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Frames;
+namespace Masterplan.Activities.Safeguards.Frames;
 
 /// <summary>An operation declares this, and so chooses its opening and its ending.</summary>
 internal sealed record OperationRules

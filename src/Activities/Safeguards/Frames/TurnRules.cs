@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Frames;
+namespace Masterplan.Activities.Safeguards.Frames;
 
 /// <summary>The options in which the turns of nodes differ. Hooks get the reason.</summary>
 internal sealed record TurnRules(string Reason, string LockPurpose)

@@ -1,16 +1,15 @@
-using Masterplan.Activities.Driver;
-using Masterplan.Activities.Gates;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.ControlPlane.Masters;
 using Masterplan.Activities.Health;
-using Masterplan.Activities.Hooks;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Masters;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Nodes.Driver;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Hooks;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Lifecycle.Settings;
+namespace Masterplan.Activities.Safeguards.Gates;
 
 [Activity("Masterplan", "Nodes",
     "Gives the nodes the flags, kubelet fields, sysctls, modules and files of the spec, one node of each pool first. "

@@ -1,11 +1,11 @@
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.WireGuard;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Gates;
+namespace Masterplan.Activities.Safeguards.Gates;
 
 [Activity("Masterplan", "Nodes",
     "Switches the encryption of pod traffic on or off as the spec says, and replaces its keys after a rotation. "

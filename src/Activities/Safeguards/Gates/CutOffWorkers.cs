@@ -1,14 +1,14 @@
-using Masterplan.Activities.Driver;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Kubernetes.Marks;
+using Masterplan.Activities.Nodes.Drains;
+using Masterplan.Activities.Nodes.Driver;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Gates;
+namespace Masterplan.Activities.Safeguards.Gates;
 
 /// <summary>Keeps pods away from workers that are Ready, but whose traffic does not pass.</summary>
 internal static class CutOffWorkers

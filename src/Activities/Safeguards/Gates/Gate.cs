@@ -1,10 +1,9 @@
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Gates;
+namespace Masterplan.Activities.Safeguards.Gates;
 
 internal sealed class Gate : IGate
 {

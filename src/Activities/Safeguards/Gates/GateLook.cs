@@ -2,13 +2,13 @@ using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Reboots;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Nodes.Drains;
+using Masterplan.Activities.Nodes.Reboots;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Gates;
+namespace Masterplan.Activities.Safeguards.Gates;
 
 /// <summary>One attempt to pass a gate: the changed nodes, then the cluster's services, then the user's checks.</summary>
 /// <param name="scope">That of the step, which keeps the state between attempts.</param>

@@ -1,7 +1,7 @@
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
 
-namespace Masterplan.Activities.Gates;
+namespace Masterplan.Activities.Safeguards.Gates;
 
 /// <summary>What a gate keeps between attempts. Its times exclude outages of the host.</summary>
 internal sealed record GateState

@@ -1,11 +1,11 @@
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Health;
-using Masterplan.Activities.Reboots;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Nodes.Reboots;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Gates;
+namespace Masterplan.Activities.Safeguards.Gates;
 
 [Activity("Masterplan", "Health",
     "Starts a pod on changed nodes, sends traffic through them, and then runs the spec's own checks. "

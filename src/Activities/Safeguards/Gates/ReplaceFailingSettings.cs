@@ -1,12 +1,12 @@
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Lifecycle.Settings;
+namespace Masterplan.Activities.Safeguards.Gates;
 
 /// <summary>A setting can pass its trial and fail later. Without this step, a bootstrap would wait for that node forever.</summary>
 [Activity("Masterplan", "Nodes",

@@ -1,17 +1,18 @@
 using System.Data.Common;
-using Masterplan.Activities.Driver;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Nodes.Driver;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Settings;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Nodes.Settings;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale;
 
-namespace Masterplan.Activities.Gates;
+namespace Masterplan.Activities.Safeguards.Gates;
 
 /// <summary>
 /// How far the new settings of one node have come. It counts looks instead of time, so neither a host that was down nor a slow one

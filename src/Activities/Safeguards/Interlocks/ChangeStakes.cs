@@ -1,8 +1,9 @@
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Safeguards.Reservations;
 
-namespace Masterplan.Activities.Interlocks;
+namespace Masterplan.Activities.Safeguards.Interlocks;
 
 /// <summary>Classifies each kind of change by what it stops or deletes. The interlock refuses a kind that is missing here.</summary>
 internal static class ChangeStakes

@@ -1,13 +1,14 @@
-using Masterplan.Activities.Drains;
-using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.ControlPlane.Etcd;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Nodes.Drains;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Interlocks;
+namespace Masterplan.Activities.Safeguards.Interlocks;
 
 /// <summary>Reads only the facts that a change puts at stake, over connections that no step holds.</summary>
 internal sealed class FactReader(ClusterScope scope, string name, LossConsent consent)

@@ -1,10 +1,10 @@
-using Masterplan.Activities.Drains;
-using Masterplan.Activities.Etcd;
+using Masterplan.Activities.ControlPlane.Etcd;
+using Masterplan.Activities.Nodes.Drains;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Interlocks;
+namespace Masterplan.Activities.Safeguards.Interlocks;
 
 /// <summary>Decides whether something may stop or be deleted now. A fact that was not read never counts as good.</summary>
 internal static class Interlock

@@ -1,13 +1,13 @@
-using Masterplan.Activities.Drains;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Nodes.Drains;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Interlocks;
+namespace Masterplan.Activities.Safeguards.Interlocks;
 
 /// <summary>Classifies a change, reads the facts, asks <see cref="Interlock.Decide"/>, and follows its ruling.</summary>
 internal sealed class InterlockCheck(Func<Stakes, Facts, LossConsent, Ruling> decide) : IInterlock

@@ -1,11 +1,11 @@
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Interlocks;
+namespace Masterplan.Activities.Safeguards.Interlocks;
 
 /// <summary>Reads the versions of a cluster's programs from its records, which a plan changes as a run would.</summary>
 internal sealed class VersionReader(ClusterScope scope)

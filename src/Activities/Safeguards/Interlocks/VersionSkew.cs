@@ -1,7 +1,7 @@
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Specs;
 
-namespace Masterplan.Activities.Interlocks;
+namespace Masterplan.Activities.Safeguards.Interlocks;
 
 /// <summary>A program of Kubernetes on a node. While a program emulates an older version, that version counts.</summary>
 internal sealed record RunningProgram(string Node, string Name, KubernetesVersion Version)

@@ -1,15 +1,14 @@
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Cloud;
-using Masterplan.Activities.Etcd;
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Certificates.Rotation;
+using Masterplan.Activities.Cloud.Provisioning;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.ControlPlane.Masters;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Nodes.Settings;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Prerequisites;
+namespace Masterplan.Activities.Safeguards.Prerequisites;
 
 /// <summary>
 /// Each method returns a sentence about what a step lacks, or null.

@@ -1,12 +1,12 @@
-using Masterplan.Activities.Cloud;
-using Masterplan.Activities.Etcd;
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Lifecycle;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Cloud.Provisioning;
+using Masterplan.Activities.Clusters.Bootstrap;
+using Masterplan.Activities.ControlPlane.Masters;
+using Masterplan.Activities.Nodes.Settings;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Prerequisites;
+namespace Masterplan.Activities.Safeguards.Prerequisites;
 
 /// <summary>
 /// Checks or provides each <see cref="Need"/> of a step.

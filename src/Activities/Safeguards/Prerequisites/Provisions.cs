@@ -1,16 +1,19 @@
-using Masterplan.Activities.AddOns;
+using Masterplan.Activities.Certificates;
+using Masterplan.Activities.Certificates.Rotation;
 using Masterplan.Activities.Cloud;
-using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Cloud.Provisioning;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.ControlPlane.Etcd;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Kubernetes.Ingress;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.FirstContact;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Prerequisites;
+namespace Masterplan.Activities.Safeguards.Prerequisites;
 
 /// <summary>Does the work of the steps that a new node or cluster needs. Built ones keep what they have, even if it has drifted.</summary>
 internal static class Provisions

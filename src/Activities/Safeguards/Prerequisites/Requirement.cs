@@ -1,8 +1,7 @@
 using System.Reflection;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Workflows.Scopes;
 
-namespace Masterplan.Activities.Prerequisites;
+namespace Masterplan.Activities.Safeguards.Prerequisites;
 
 /// <param name="What">For the reference.</param>
 /// <param name="Provider">The earlier step that meets the need. Null if no step does.</param>

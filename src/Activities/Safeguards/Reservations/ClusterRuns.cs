@@ -1,6 +1,6 @@
-using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Clusters.Records;
 
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Safeguards.Reservations;
 
 public interface IClusterRuns
 {

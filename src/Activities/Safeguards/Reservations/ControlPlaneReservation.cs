@@ -1,6 +1,6 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 
-namespace Masterplan.Activities.Reservations;
+namespace Masterplan.Activities.Safeguards.Reservations;
 
 /// <summary>A run has begun to take masters out of the control plane. It keeps their list until it ends.</summary>
 internal sealed record ControlPlaneReservation(string Run)

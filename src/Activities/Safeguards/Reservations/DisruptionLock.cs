@@ -1,6 +1,7 @@
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Safeguards.Reservations;
 
 /// <summary>
 /// Upgrades, reboots, removals and renewals exclude each other. The holder extends the lock by taking it again.

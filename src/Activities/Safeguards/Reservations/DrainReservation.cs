@@ -1,6 +1,6 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 
-namespace Masterplan.Activities.Reservations;
+namespace Masterplan.Activities.Safeguards.Reservations;
 
 /// <summary>A run has a node out of service. The reservation is stored before the cordon.</summary>
 internal sealed record DrainReservation(string Node, string Run, DateTimeOffset Since)

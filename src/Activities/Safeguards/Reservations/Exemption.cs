@@ -1,6 +1,6 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 
-namespace Masterplan.Activities.Reservations;
+namespace Masterplan.Activities.Safeguards.Reservations;
 
 /// <summary>Work whose purpose is to give something up. The interlock makes no other exception.</summary>
 internal sealed record Exemption(string Name, Stakes GivesUp)

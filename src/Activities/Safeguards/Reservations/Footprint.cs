@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Reservations;
+namespace Masterplan.Activities.Safeguards.Reservations;
 
 /// <summary>What the runs of a workflow reserve. It names no other workflow.</summary>
 internal sealed record Footprint(Reach Reach)

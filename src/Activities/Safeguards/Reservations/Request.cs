@@ -1,6 +1,4 @@
-using Masterplan.Activities.Records;
-
-namespace Masterplan.Activities.Reservations;
+namespace Masterplan.Activities.Safeguards.Reservations;
 
 /// <summary>A question to the arbiter.</summary>
 internal abstract record Request

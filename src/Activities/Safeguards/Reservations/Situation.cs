@@ -1,7 +1,7 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 
-namespace Masterplan.Activities.Reservations;
+namespace Masterplan.Activities.Safeguards.Reservations;
 
 /// <summary>All that the arbiter sees of one cluster. The runs are the unfinished ones, oldest first.</summary>
 internal sealed record Situation(IReadOnlyList<ActiveRun> Runs)

@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Reservations;
+namespace Masterplan.Activities.Safeguards.Reservations;
 
 /// <summary>The things that a change can take away from a node.</summary>
 [Flags]

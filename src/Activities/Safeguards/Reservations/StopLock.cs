@@ -1,6 +1,6 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 
-namespace Masterplan.Activities.Reservations;
+namespace Masterplan.Activities.Safeguards.Reservations;
 
 /// <summary>A step has ordered a stop on a master. The master still looks healthy until that stop takes effect.</summary>
 internal sealed record StopLock(string Node, string Step, DateTimeOffset ExpiresAt)

@@ -1,11 +1,9 @@
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
-using Masterplan.Activities.Upgrades.Patches;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Patches;
+namespace Masterplan.Activities.Upgrades.Patches;
 
 [Activity("Masterplan", "Patches",
     "Chooses the newest patch version that has not failed before. Changes nothing in the cluster.",

@@ -1,16 +1,14 @@
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health;
-using Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
-using Masterplan.Activities.Upgrades.Patches;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Patches;
+namespace Masterplan.Activities.Upgrades.Patches;
 
 [Activity("Masterplan", "Patches",
     "Decides whether a patch may continue now. Otherwise, it records and reports why it is postponed.",

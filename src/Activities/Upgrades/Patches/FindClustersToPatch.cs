@@ -1,12 +1,13 @@
 using System.Collections.Concurrent;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
-using Masterplan.Activities.Upgrades.Patches;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Patches;
+namespace Masterplan.Activities.Upgrades.Patches;
 
 [Activity("Masterplan", "Patches",
     "Checks for new patch versions, and finds the clusters with kubernetes.autoUpgrade for which one is due within the next hour.",

@@ -1,7 +1,6 @@
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
-using Masterplan.Activities.Patches;
-using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Upgrades.Patches;
 

@@ -1,7 +1,6 @@
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Upgrades.Patches;
+using Masterplan.Activities.Clusters.Specs;
 
-namespace Masterplan.Activities.Patches;
+namespace Masterplan.Activities.Upgrades.Patches;
 
 /// <summary>Decides which patch version a cluster gets, and when.</summary>
 public sealed class PatchPolicy(ClusterSpec spec, KubernetesVersion current, PatchRecord record)

@@ -1,9 +1,8 @@
 using System.Text.Json.Serialization;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Upgrades.Patches;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 
-namespace Masterplan.Activities.Patches;
+namespace Masterplan.Activities.Upgrades.Patches;
 
 /// <summary>What the automatic patches of one cluster remember.</summary>
 public sealed record PatchRecord

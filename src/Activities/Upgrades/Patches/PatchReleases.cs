@@ -1,8 +1,7 @@
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Artifacts;
-using Masterplan.Activities.Patches;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Upgrades.Patches;
 

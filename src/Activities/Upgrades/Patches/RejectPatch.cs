@@ -1,12 +1,11 @@
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Health;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
-using Masterplan.Activities.Upgrades.Patches;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Patches;
+namespace Masterplan.Activities.Upgrades.Patches;
 
 [Activity("Masterplan", "Patches",
     "Records that a patch has failed, and notifies the channels. "

@@ -1,5 +1,4 @@
-using Masterplan.Activities.Patches;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Upgrades.Patches;
 

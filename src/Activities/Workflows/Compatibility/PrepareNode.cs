@@ -1,9 +1,9 @@
 using System.ComponentModel;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Upgrades;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Nodes;
+namespace Masterplan.Activities.Workflows.Compatibility;
 
 [Browsable(false)]
 [Activity("Masterplan", "Nodes",

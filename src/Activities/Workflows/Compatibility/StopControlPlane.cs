@@ -1,11 +1,11 @@
 using System.ComponentModel;
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Etcd.Backups;
+namespace Masterplan.Activities.Workflows.Compatibility;
 
 [Browsable(false)]
 [Activity("Masterplan", "Nodes",

@@ -1,7 +1,7 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Hooks;
+namespace Masterplan.Activities.Workflows.Hooks;
 
 /// <summary>The keys of these reservations name no cluster, because a teardown deletes its cluster's reservations.</summary>
 internal sealed class HookBook(ReservationBook book)

@@ -1,8 +1,9 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Hooks;
+namespace Masterplan.Activities.Workflows.Hooks;
 
 /// <summary>Runs the hooks of each reservation one after another. Every call can be repeated after a crash.</summary>
 internal sealed class HookRunner(

@@ -1,8 +1,8 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Hooks;
+namespace Masterplan.Activities.Workflows.Hooks;
 
 /// <summary>Starts the workflows of hooks, each as a run of its own. An Elsa server has none.</summary>
 internal interface IHookRuns

@@ -1,11 +1,10 @@
 using System.ComponentModel;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Hooks;
+namespace Masterplan.Activities.Workflows.Hooks;
 
 [Browsable(false)]
 [Activity("Masterplan", "Nodes", "Runs the hooks that the current node's turn owes.",

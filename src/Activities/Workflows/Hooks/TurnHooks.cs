@@ -1,10 +1,10 @@
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Hooks;
+namespace Masterplan.Activities.Workflows.Hooks;
 
 /// <summary>The hooks as a step sees them. Its methods return null when the step may continue.</summary>
 internal sealed class TurnHooks(ClusterScope scope, string reason)

@@ -1,13 +1,13 @@
-using Masterplan.Activities.Applications;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Applications;
 using Masterplan.Activities.Nodes.Commands;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Runbooks;
+namespace Masterplan.Activities.Workflows.Runbooks;
 
 [Activity("Masterplan", "Actions",
     "Creates or changes Kubernetes objects with server-side apply. Fields that the manifest omits stay.",

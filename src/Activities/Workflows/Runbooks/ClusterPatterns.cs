@@ -1,6 +1,6 @@
 using System.IO.Enumeration;
 
-namespace Masterplan.Activities.Runbooks;
+namespace Masterplan.Activities.Workflows.Runbooks;
 
 /// <summary>Names of clusters, in which * stands for any text. An empty text selects all clusters.</summary>
 internal sealed class ClusterPatterns(string text)

@@ -1,9 +1,9 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Nodes.Ssh;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Json;
 
-namespace Masterplan.Activities.Runbooks;
+namespace Masterplan.Activities.Workflows.Runbooks;
 
 /// <summary>
 /// Puts values into the command of a container. The kubelet replaces $(NAME) and $$ in it once,

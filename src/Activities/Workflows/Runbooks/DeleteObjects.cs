@@ -1,14 +1,14 @@
 using k8s.Models;
-using Masterplan.Activities.Applications;
 using Masterplan.Activities.Cloud;
-using Masterplan.Activities.Drains;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Kubernetes.Applications;
+using Masterplan.Activities.Kubernetes.Workloads;
+using Masterplan.Activities.Nodes.Drains;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Runbooks;
+namespace Masterplan.Activities.Workflows.Runbooks;
 
 [Activity("Masterplan", "Actions",
     "Deletes Kubernetes objects by name or selector, and waits until they are gone. "

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Nodes.Programs;
 
-namespace Masterplan.Activities.Runbooks;
+namespace Masterplan.Activities.Workflows.Runbooks;
 
 /// <summary>
 /// The usual things of other distributions that Flatcar's image lacks.

@@ -1,13 +1,13 @@
 using System.Text.Json.Serialization;
-using Masterplan.Activities.Drains;
-using Masterplan.Activities.Frames;
-using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Nodes.Drains;
+using Masterplan.Activities.Safeguards.Coordination;
+using Masterplan.Activities.Safeguards.Frames;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Runbooks;
+namespace Masterplan.Activities.Workflows.Runbooks;
 
 [Activity("Masterplan", "Actions",
     "Runs its body for one node after another. It takes the disruption lock, drains the node, "

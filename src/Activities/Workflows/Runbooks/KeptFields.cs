@@ -1,6 +1,6 @@
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Runbooks;
+namespace Masterplan.Activities.Workflows.Runbooks;
 
 /// <summary>Reduces objects to some fields, such as status.containerStatuses.restartCount. A path passes through lists.</summary>
 internal sealed class KeptFields

@@ -1,7 +1,7 @@
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Json;
 
-namespace Masterplan.Activities.Runbooks;
+namespace Masterplan.Activities.Workflows.Runbooks;
 
 /// <summary>Expands the references in a parsed manifest, so that no value can change its structure.</summary>
 internal sealed class ManifestValues(Func<ValueReference, JsonNode> valueOf)

@@ -1,4 +1,6 @@
-namespace Masterplan.Activities.Runbooks;
+using Masterplan.Activities.Safeguards.Frames;
+
+namespace Masterplan.Activities.Workflows.Runbooks;
 
 /// <summary>How the body of 'For each node' has ended for one node. The program is its last command or Job.</summary>
 internal sealed record NodeResult(string Node, string? Error, ProgramResult? Program)

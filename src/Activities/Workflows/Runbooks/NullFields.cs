@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Runbooks;
+namespace Masterplan.Activities.Workflows.Runbooks;
 
 /// <summary>Server-side apply cannot remove a field that another step has set. A merge patch can.</summary>
 internal static class NullFields

@@ -1,8 +1,8 @@
-using Masterplan.Activities.Applications;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Kubernetes.Applications;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Runbooks;
+namespace Masterplan.Activities.Workflows.Runbooks;
 
 /// <summary>A kind that the API server serves.</summary>
 internal sealed record ObjectKind(string ApiVersion, string Kind, string Plural, bool IsNamespaced)

@@ -1,10 +1,10 @@
-using Masterplan.Activities.Applications;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Kubernetes.Applications;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Runbooks;
+namespace Masterplan.Activities.Workflows.Runbooks;
 
 /// <summary>A step that selects Kubernetes objects of one kind.</summary>
 [FlowNode(StepVerdict.Done, IMayFail.Port)]

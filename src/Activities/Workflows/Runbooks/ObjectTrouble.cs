@@ -1,9 +1,9 @@
 using k8s;
 using k8s.Models;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Kubernetes.Workloads;
 
-namespace Masterplan.Activities.Runbooks;
+namespace Masterplan.Activities.Workflows.Runbooks;
 
 /// <summary>Why an object does not become ready, or does not go. It reads what `kubectl describe` would show.</summary>
 internal sealed class ObjectTrouble(KubernetesApi api, CancellationToken token)

@@ -1,13 +1,13 @@
-using Masterplan.Activities.Drains;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Kubernetes.Workloads;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Commands;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Nodes.Drains;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Runbooks;
+namespace Masterplan.Activities.Workflows.Runbooks;
 
 [Activity("Masterplan", "Actions",
     "Runs a bash command as root on a node. It runs once, even if the host crashes or the connection breaks.",

@@ -1,14 +1,14 @@
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Workloads;
 using Masterplan.Activities.Nodes.Commands;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Runbooks;
+namespace Masterplan.Activities.Workflows.Runbooks;
 
 [Activity("Masterplan", "Actions", "Runs a container once as a Kubernetes Job, and waits for its end.",
     DisplayName = "Run Job")]
@@ -98,7 +98,7 @@ public sealed class RunJob : ClusterActivity, IPreviewed, IGivesVerdict, IMayFai
             await scope.DescribeAsync($"Reads with a Job of the image {spec.Image}.");
 
         var job = JobChecks.Manifest(spec, "masterplan-step", []);
-        var objects = new Applications.ClusterObjects(scope, await scope.AnyApiServerAsync());
+        var objects = new Kubernetes.Applications.ClusterObjects(scope, await scope.AnyApiServerAsync());
         if (await objects.FindAsync(job, spec.Namespace) is { } found)
         {
             await objects.Checks.CheckAsync(job, found, ApplyObjects.Owner);

@@ -1,6 +1,6 @@
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Runbooks;
+namespace Masterplan.Activities.Workflows.Runbooks;
 
 /// <summary>A user's command or Job has failed, or its outcome is unknown. A retry runs it again.</summary>
 internal sealed class RunbookException(string message)

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Masterplan.Runtime.Json;
 
-namespace Masterplan.Activities.Runbooks;
+namespace Masterplan.Activities.Workflows.Runbooks;
 
 /// <summary>Follows the quotes, substitutions and here-documents of a script (POSIX, "Shell Command Language").</summary>
 internal sealed partial class ShellPlaces(string script)

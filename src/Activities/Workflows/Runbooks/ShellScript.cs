@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Json;
 
-namespace Masterplan.Activities.Runbooks;
+namespace Masterplan.Activities.Workflows.Runbooks;
 
 /// <summary>Replaces the references in a script with variables, whose content the shell does not parse.</summary>
 internal static partial class ShellScript

@@ -1,9 +1,9 @@
 using k8s.Models;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Specs;
 
-namespace Masterplan.Activities.Runbooks;
+namespace Masterplan.Activities.Workflows.Runbooks;
 
 /// <summary>The Job of one step, and the Secret with its environment.</summary>
 internal sealed class StepJob(KubernetesApi api, string space, string id, CancellationToken cancellationToken)

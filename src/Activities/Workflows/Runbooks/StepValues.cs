@@ -1,10 +1,11 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Json;
 
-namespace Masterplan.Activities.Runbooks;
+namespace Masterplan.Activities.Workflows.Runbooks;
 
 /// <summary>
 /// Expands ${secret:NAME}, ${input:NAME} and ${variable:NAME} in the text of a definition.

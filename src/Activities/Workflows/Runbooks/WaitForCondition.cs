@@ -1,12 +1,11 @@
-using Masterplan.Activities.Applications;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Kubernetes.Applications;
+using Masterplan.Activities.Kubernetes.Workloads;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Runbooks;
+namespace Masterplan.Activities.Workflows.Runbooks;
 
 [Activity("Masterplan", "Actions",
     "Waits until Kubernetes objects exist, and all of them meet a condition.",

@@ -1,8 +1,7 @@
 using System.Text.Json.Serialization;
-using Masterplan.Activities.Records;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Scopes;
+namespace Masterplan.Activities.Workflows.Scopes;
 
 /// <summary>
 /// The places in a run that have asked for its locks and cordons. A place lists the executions with the port Failed, from a step outwards.

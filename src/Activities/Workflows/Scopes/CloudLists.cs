@@ -1,9 +1,10 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Exoscale;
 using Masterplan.Exoscale.BlockStorage;
 using Masterplan.Exoscale.Instances;
 
-namespace Masterplan.Activities.Scopes;
+namespace Masterplan.Activities.Workflows.Scopes;
 
 /// <summary>A list of the cloud can lag or come back short. These lists lack an expected resource only if its ID is unknown too.</summary>
 internal static class CloudLists

@@ -1,8 +1,8 @@
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Workflows.Scopes;
 
 /// <summary>A step that works on a known cluster, through a new <see cref="ClusterScope"/> for each attempt.</summary>
 public abstract class ClusterActivity : NamedClusterActivity

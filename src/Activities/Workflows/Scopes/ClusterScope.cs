@@ -1,10 +1,11 @@
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Workflows.Scopes;
 
 public sealed class ClusterScope
 {

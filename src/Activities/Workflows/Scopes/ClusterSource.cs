@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Workflows.Scopes;
 
 /// <summary>Finds the steps that no run can give a cluster, before their workflow is published.</summary>
 public static class ClusterSource

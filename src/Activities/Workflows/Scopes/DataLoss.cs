@@ -1,7 +1,6 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Scopes;
+namespace Masterplan.Activities.Workflows.Scopes;
 
 /// <summary>The host knows whether a person has started a run. An Elsa server does not.</summary>
 internal interface ILossApprovals

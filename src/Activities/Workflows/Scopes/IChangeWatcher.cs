@@ -1,6 +1,6 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 
-namespace Masterplan.Activities.Scopes;
+namespace Masterplan.Activities.Workflows.Scopes;
 
 /// <summary>The simulator holds a run at its changes, and changes the world meanwhile.</summary>
 internal interface IChangeWatcher

@@ -1,6 +1,6 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 
-namespace Masterplan.Activities.Scopes;
+namespace Masterplan.Activities.Workflows.Scopes;
 
 /// <summary>Keeps old records from changing a cluster. Each method throws <see cref="OldRecordsException"/>.</summary>
 internal interface IGenerations

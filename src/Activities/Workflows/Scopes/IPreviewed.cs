@@ -1,6 +1,4 @@
-using Masterplan.Activities.Records;
-
-namespace Masterplan.Activities.Scopes;
+namespace Masterplan.Activities.Workflows.Scopes;
 
 /// <summary>A step that can say what it would change. A plan only lists the names of other steps.</summary>
 internal interface IPreviewed

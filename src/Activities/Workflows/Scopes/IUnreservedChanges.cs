@@ -1,6 +1,4 @@
-using Masterplan.Activities.Records;
-
-namespace Masterplan.Activities.Scopes;
+namespace Masterplan.Activities.Workflows.Scopes;
 
 /// <summary>Only the host knows how the run of a marker has ended.</summary>
 internal interface IUnreservedChanges

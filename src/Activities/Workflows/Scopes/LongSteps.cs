@@ -1,6 +1,4 @@
-using Masterplan.Activities.Records;
-
-namespace Masterplan.Activities.Scopes;
+namespace Masterplan.Activities.Workflows.Scopes;
 
 internal static class LongSteps
 {

@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Scopes;
+namespace Masterplan.Activities.Workflows.Scopes;
 
 /// <summary>One thing that a run gives up. People read its text, and their answer covers its ID.</summary>
 /// <param name="Kind">A plan lists the kinds of stored data first.</param>

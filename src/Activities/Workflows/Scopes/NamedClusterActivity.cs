@@ -1,7 +1,7 @@
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Workflows.Scopes;
 
 /// <summary>A step that has the name of a cluster. The cluster need not exist yet.</summary>
 public abstract class NamedClusterActivity : DurableActivity

@@ -1,8 +1,7 @@
 using System.Reflection;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Scopes;
+namespace Masterplan.Activities.Workflows.Scopes;
 
 /// <summary>Something that must exist before a step works. The class Prerequisites checks or provides each.</summary>
 internal enum Need

@@ -1,7 +1,6 @@
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Records;
+namespace Masterplan.Activities.Workflows.Scopes;
 
 /// <summary>A step that works on one node: the node of its input, or else that of the turn around it.</summary>
 public abstract class NodeActivity : ClusterActivity

@@ -1,8 +1,7 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale;
 
-namespace Masterplan.Activities.Scopes;
+namespace Masterplan.Activities.Workflows.Scopes;
 
 /// <summary>A part of a snapshot: its value, or a sentence that says why it is unknown.</summary>
 internal readonly record struct Observed<T>(T? Value, string? Failure = null) where T : class

@@ -1,6 +1,6 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 
-namespace Masterplan.Activities.Scopes;
+namespace Masterplan.Activities.Workflows.Scopes;
 
 /// <summary>
 /// The rules and objects that a stored spec adds or removes, until a run has done so.

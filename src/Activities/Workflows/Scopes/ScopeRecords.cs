@@ -1,7 +1,7 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 
-namespace Masterplan.Activities.Scopes;
+namespace Masterplan.Activities.Workflows.Scopes;
 
 /// <summary>The cluster's records for steps that also run in a preview, which must store nothing.</summary>
 internal static class ScopeRecords

@@ -1,8 +1,7 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Scopes;
+namespace Masterplan.Activities.Workflows.Scopes;
 
 internal static class VersionInput
 {

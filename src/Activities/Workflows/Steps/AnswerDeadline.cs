@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Steps;
+namespace Masterplan.Activities.Workflows.Steps;
 
 /// <summary>Ends a request that gets no answer, with an error that names the server.</summary>
 internal sealed class AnswerDeadline(string subject, HttpMessageHandler connection, TimeProvider clock) : DelegatingHandler(connection)

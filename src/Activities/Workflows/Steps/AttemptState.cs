@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace Masterplan.Activities.Steps;
+namespace Masterplan.Activities.Workflows.Steps;
 
 /// <summary>The stored history of a step's attempts. Suspended runs contain it as JSON, so its fields must keep their names.</summary>
 /// <param name="Spent">In the cloud's time, without the time in which the host was down or the run was paused.</param>

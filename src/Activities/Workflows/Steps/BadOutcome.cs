@@ -1,6 +1,6 @@
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Steps;
+namespace Masterplan.Activities.Workflows.Steps;
 
 /// <summary>A step's no: the port that it takes, and the reason for people.</summary>
 internal sealed record BadOutcome(string Port, string Reason)

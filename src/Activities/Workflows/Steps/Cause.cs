@@ -1,6 +1,6 @@
 using System.ComponentModel;
 
-namespace Masterplan.Activities.Steps;
+namespace Masterplan.Activities.Workflows.Steps;
 
 /// <summary>Why a step waits or has failed. Incidents store the code and the detail, so no code may change.</summary>
 internal closed record Cause(string Code, string? Detail = null)

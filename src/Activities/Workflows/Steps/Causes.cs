@@ -1,6 +1,6 @@
 using Masterplan.Exoscale;
 
-namespace Masterplan.Activities.Steps;
+namespace Masterplan.Activities.Workflows.Steps;
 
 /// <summary>Finds the cause of a fault, and converts a cause to and from the two columns of an incident.</summary>
 internal static class Causes

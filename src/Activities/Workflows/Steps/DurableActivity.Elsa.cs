@@ -1,6 +1,6 @@
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Steps;
+namespace Masterplan.Activities.Workflows.Steps;
 
 public abstract partial class DurableActivity
 {

@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 using Masterplan.Exoscale;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Steps;
+namespace Masterplan.Activities.Workflows.Steps;
 
 /// <summary>
 /// A step that retries. It makes one attempt, and then either completes or stores a bookmark for the next attempt.

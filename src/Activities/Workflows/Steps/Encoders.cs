@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Masterplan.Activities.Steps;
+namespace Masterplan.Activities.Workflows.Steps;
 
 // Every value reaches a file through one of these classes. They do not rely on validation, because stored specs are not validated again.
 // An ordinary value must keep its bytes: other bytes would restart the components of existing clusters.

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 
-namespace Masterplan.Activities.Steps;
+namespace Masterplan.Activities.Workflows.Steps;
 
 /// <summary>A command that Masterplan proposes, as the arguments of <c>masterplan</c>.</summary>
 internal sealed record Hint(params IReadOnlyList<string> Arguments)

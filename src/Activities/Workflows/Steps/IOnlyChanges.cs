@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Steps;
+namespace Masterplan.Activities.Workflows.Steps;
 
 /// <summary>A step whose whole work is recorded as changes. If it makes none and waits for nothing, it is shown as skipped.</summary>
 internal interface IOnlyChanges;

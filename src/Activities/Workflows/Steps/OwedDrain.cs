@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Steps;
+namespace Masterplan.Activities.Workflows.Steps;
 
 /// <summary>The drain that a turn of this run owes its node, and the pods that may stay there.</summary>
 internal sealed record OwedDrain(string Run, string Node, bool IsForGood, string Staying)

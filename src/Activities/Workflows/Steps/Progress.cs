@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Steps;
+namespace Masterplan.Activities.Workflows.Steps;
 
 /// <summary>The result of a step's work, or of a part of it: done, or not yet.</summary>
 /// <remarks>The delay is in the cloud's time. Without a delay, the step's retry settings apply.</remarks>

@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Steps;
+namespace Masterplan.Activities.Workflows.Steps;
 
 /// <summary>The rules for steps inside a 'For each node' that only reads, and so has no safeguards.</summary>
 internal static class ReadingTurn

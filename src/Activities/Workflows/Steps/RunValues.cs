@@ -1,6 +1,6 @@
 using Masterplan.Runtime.Json;
 
-namespace Masterplan.Activities.Steps;
+namespace Masterplan.Activities.Workflows.Steps;
 
 /// <summary>Expands references to inputs, variables and outputs in inputs that people see. A secret's reference stays text.</summary>
 internal static class RunValues

@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Steps;
+namespace Masterplan.Activities.Workflows.Steps;
 
 /// <summary>Makes a cancel or a pause wait while the run must not stop. Only our runtime reads these workflow properties.</summary>
 internal static class SafePoint

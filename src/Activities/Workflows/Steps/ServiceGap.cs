@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Steps;
+namespace Masterplan.Activities.Workflows.Steps;
 
 /// <summary>
 /// The short time in which a step has stopped a program and not yet started its successor. A cancel or a pause

@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Steps;
+namespace Masterplan.Activities.Workflows.Steps;
 
 /// <summary>A host's clock whose calendar is ahead of the cloud's and the cluster's.</summary>
 public interface IShiftedClock

@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Steps;
+namespace Masterplan.Activities.Workflows.Steps;
 
 /// <summary>Only a corrected workflow helps, or a new run with other inputs.</summary>
 internal sealed class StepInputException(string message)

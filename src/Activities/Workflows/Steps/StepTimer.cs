@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Masterplan.Activities.Steps;
+namespace Masterplan.Activities.Workflows.Steps;
 
 /// <summary>
 /// Measures a part of a step across its attempts. The start is stored in a property of the step, so it survives the host.

@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Steps;
+namespace Masterplan.Activities.Workflows.Steps;
 
 /// <summary>Activities wait in the cloud's time. Speed is cloud seconds per real second.</summary>
 public sealed record Tempo(double Speed = 1)

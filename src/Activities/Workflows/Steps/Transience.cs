@@ -6,7 +6,7 @@ using Masterplan.Exoscale;
 using Microsoft.Data.Sqlite;
 using Npgsql;
 
-namespace Masterplan.Activities.Steps;
+namespace Masterplan.Activities.Workflows.Steps;
 
 /// <summary>Never decides by the text of a message.</summary>
 public static class Transience

@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Steps;
+namespace Masterplan.Activities.Workflows.Steps;
 
 /// <summary>Inside a node's turn, steps work on that node and its cluster by default.</summary>
 internal static class Turn

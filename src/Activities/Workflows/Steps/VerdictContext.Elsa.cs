@@ -2,7 +2,7 @@ using Elsa.Workflows.Activities;
 using Elsa.Workflows.Management;
 using Masterplan.Runtime.Authoring.Verdicts;
 
-namespace Masterplan.Activities.Steps;
+namespace Masterplan.Activities.Workflows.Steps;
 
 /// <summary>What a verdict needs from an Elsa server.</summary>
 internal static class VerdictContext

@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Steps;
+namespace Masterplan.Activities.Workflows.Steps;
 
 /// <summary>Adds the likely cause to a long wait. Short waits are normal, and not worth a look at the nodes.</summary>
 internal static class WaitDiagnoses

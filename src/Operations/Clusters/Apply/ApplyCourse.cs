@@ -1,8 +1,8 @@
-using Masterplan.Activities.Apply;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Apply;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Plans;
 using Masterplan.Operations.Runs.Reservations;

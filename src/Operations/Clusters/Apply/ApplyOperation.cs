@@ -1,6 +1,6 @@
-using Masterplan.Activities.Apply;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Clusters.Apply;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Safeguards.Reservations;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Apply;
 using Masterplan.Operations.Clusters.Bootstrap;

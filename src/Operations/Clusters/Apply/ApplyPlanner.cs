@@ -1,10 +1,9 @@
-using Masterplan.Activities.Lifecycle.Planning;
-using Masterplan.Activities.Plans;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Plans;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Bootstrap;
 using Masterplan.Operations.Clusters.Upgrades;

@@ -1,6 +1,6 @@
 using System.IO.Compression;
 using System.Text.Encodings.Web;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Microsoft.AspNetCore.DataProtection;
 
 namespace Masterplan.Operations.Clusters.Apply;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Operations.Catalog;
 
 namespace Masterplan.Operations.Clusters.Apply;

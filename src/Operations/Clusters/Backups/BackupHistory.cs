@@ -1,5 +1,4 @@
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Runs;
 

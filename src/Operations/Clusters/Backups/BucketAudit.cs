@@ -1,6 +1,6 @@
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Setup;
 

@@ -1,7 +1,7 @@
-using Masterplan.Activities.Drills;
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Backups.Drills;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Safeguards.Reservations;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Backups;
 using Masterplan.Operations.Setup;

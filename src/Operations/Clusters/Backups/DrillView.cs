@@ -1,4 +1,4 @@
-using Masterplan.Activities.Drills;
+using Masterplan.Activities.Backups.Drills;
 using Masterplan.Operations.Setup;
 
 namespace Masterplan.Operations.Clusters.Backups;

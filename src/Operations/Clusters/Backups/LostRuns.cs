@@ -1,8 +1,8 @@
 using k8s.Models;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
-using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Kubernetes.Marks;
 using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Operations.Clusters.Backups;

@@ -1,10 +1,10 @@
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Hooks;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Recovery;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Backups.Recovery;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Hooks;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Runs;
 using Masterplan.Operations.Runs.Incidents;

@@ -1,10 +1,9 @@
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Backups;
 using Masterplan.Operations.Runs.Goals;

@@ -1,10 +1,10 @@
-using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Backups.Undeletion;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
-using Masterplan.Activities.Undeletion;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Backups;
 

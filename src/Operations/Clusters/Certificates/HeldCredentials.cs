@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Security.Cryptography.X509Certificates;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Operations.Access;
 
 namespace Masterplan.Operations.Clusters.Certificates;

@@ -1,7 +1,7 @@
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Safeguards.Reservations;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Certificates;
 using Masterplan.Operations.Runs.Goals;

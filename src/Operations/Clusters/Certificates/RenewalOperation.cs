@@ -1,9 +1,9 @@
-using Masterplan.Activities.Lifecycle;
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Certificates;
+using Masterplan.Activities.Certificates.Keys;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Pki;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Safeguards.Reservations;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Certificates;
 using Masterplan.Operations.Runs.Goals;

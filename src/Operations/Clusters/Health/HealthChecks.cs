@@ -1,9 +1,9 @@
-using Masterplan.Activities.Gates;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Safeguards.Gates;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
@@ -92,7 +92,7 @@ internal sealed class HealthJobCleanup(
         nameof(CheckHealth),
         nameof(NoteBaseline),
         nameof(PassGate),
-        nameof(Activities.Runbooks.BeginNodeTurn),
+        nameof(Activities.Safeguards.Frames.BeginNodeTurn),
     ];
 
     public async Task OnCancellingAsync(WorkflowInstance instance, CancellationToken cancellationToken)

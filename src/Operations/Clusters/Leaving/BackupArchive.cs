@@ -1,6 +1,6 @@
-using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Certificates;
 

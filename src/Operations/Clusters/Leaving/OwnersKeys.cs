@@ -1,5 +1,6 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Steps;
 using Microsoft.EntityFrameworkCore;
 
 namespace Masterplan.Operations.Clusters.Leaving;

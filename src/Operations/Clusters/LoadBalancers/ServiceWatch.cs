@@ -1,6 +1,7 @@
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Kubernetes.Ingress;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Runs;

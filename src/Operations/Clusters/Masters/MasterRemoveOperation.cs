@@ -1,7 +1,8 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.ControlPlane.Masters;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Masters;
 using Masterplan.Operations.Runs.Goals;

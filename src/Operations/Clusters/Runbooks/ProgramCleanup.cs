@@ -1,10 +1,12 @@
-using Masterplan.Activities.Drains;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Commands;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Runbooks;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Nodes.Drains;
+using Masterplan.Activities.Workflows.Runbooks;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Runs;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Execution;

@@ -1,5 +1,5 @@
-using Masterplan.Activities.Runbooks;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Runbooks;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Authoring;

@@ -1,5 +1,5 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Selftest;
+using Masterplan.Activities.Cloud.Selftest;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Operations.Monitoring.Doctor;
 
 namespace Masterplan.Operations.Clusters.Selftest;

@@ -1,5 +1,5 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Selftest;
+using Masterplan.Activities.Cloud.Selftest;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Execution;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Selftest;
+using Masterplan.Activities.Cloud.Selftest;
 using Masterplan.Operations.Setup;
 
 namespace Masterplan.Operations.Clusters.Selftest;

@@ -1,7 +1,7 @@
 using System.Reflection;
+using Masterplan.Activities.Cloud.Selftest;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Selftest;
-using Masterplan.Activities.Specs;
 using Masterplan.Operations.Monitoring.Support;
 using Masterplan.Operations.Setup;
 

@@ -1,9 +1,10 @@
 using System.ComponentModel;
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Cloud.Selftest;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Selftest;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Setup;
 
 namespace Masterplan.Operations.Clusters.Selftest;

@@ -1,7 +1,7 @@
+using Masterplan.Activities.Cloud.Selftest;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Selftest;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Setup;
 using Masterplan.Operations.Steering;

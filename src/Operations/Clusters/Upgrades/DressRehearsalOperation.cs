@@ -1,8 +1,8 @@
-using Masterplan.Activities.Drills;
-using Masterplan.Activities.Lifecycle;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Backups.Drills;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Upgrades;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Backups;
 using Masterplan.Operations.Clusters.Upgrades;

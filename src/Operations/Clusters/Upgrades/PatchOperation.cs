@@ -1,8 +1,8 @@
-using Masterplan.Activities.Patches;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Upgrades.Patches;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Upgrades;
 using Masterplan.Operations.Runs.Reservations;

@@ -1,6 +1,6 @@
-using Masterplan.Activities.Patches;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Upgrades.Patches;
 
 namespace Masterplan.Operations.Clusters.Upgrades;
 

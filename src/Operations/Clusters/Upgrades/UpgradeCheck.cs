@@ -1,9 +1,9 @@
-using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Lifecycle;
-using Masterplan.Activities.Lifecycle.Settings;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Nodes.Drains;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Upgrades;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Steering;
 

@@ -1,9 +1,10 @@
 using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Cloud.Provisioning;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Composition;
 using Masterplan.Activities.Health.Findings;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale;
 using Masterplan.Exoscale.Iam;
 using static Masterplan.Operations.Monitoring.Doctor.DoctorLine;

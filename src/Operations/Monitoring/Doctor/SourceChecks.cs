@@ -1,14 +1,13 @@
 using Masterplan.Activities.Backups;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Artifacts;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
 using Masterplan.Activities.Upgrades.Patches;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using static Masterplan.Operations.Monitoring.Doctor.DoctorLine;
 
 namespace Masterplan.Operations.Monitoring.Doctor;

@@ -1,6 +1,6 @@
-using Masterplan.Activities.Etcd;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.ControlPlane.Etcd;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Runs.Incidents;
 using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Authoring.State;

@@ -1,9 +1,10 @@
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Monitoring.Support;
 
 namespace Masterplan.Operations.Monitoring.Nodes;

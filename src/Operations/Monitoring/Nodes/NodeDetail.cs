@@ -1,9 +1,8 @@
 using k8s;
 using k8s.Models;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Operations.Monitoring.Nodes;
 

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Health.Findings;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Activities.Health.Rules;
-using Masterplan.Activities.Notifications;
 using Masterplan.Operations.Monitoring.Status;
 
 namespace Masterplan.Operations.Monitoring.Notifications;

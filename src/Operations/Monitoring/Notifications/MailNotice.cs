@@ -1,7 +1,7 @@
 using MailKit;
 using MailKit.Net.Smtp;
 using MailKit.Security;
-using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Runtime.Activities.Http;
 using MimeKit;
 

@@ -1,6 +1,6 @@
 using System.Net.Sockets;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Health.Notifications;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Activities.Http;
 
 namespace Masterplan.Operations.Monitoring.Notifications;

@@ -1,5 +1,5 @@
-using Masterplan.Activities.Approvals;
-using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Health.Notifications;
+using Masterplan.Activities.Safeguards.Approvals;
 using Masterplan.Operations.Runs;
 using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Activities.Scheduling;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Operations.Monitoring.Status;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Store;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Health.Notifications;
 
 namespace Masterplan.Operations.Monitoring.Notifications;
 

@@ -1,8 +1,8 @@
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Health.Findings;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Health.Notifications;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Catalog;
 
 namespace Masterplan.Operations.Monitoring.Status;

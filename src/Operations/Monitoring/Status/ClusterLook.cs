@@ -1,7 +1,7 @@
+using Masterplan.Activities.Backups.Undeletion;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Health;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Undeletion;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Operations.Monitoring.Status;
 

@@ -1,5 +1,5 @@
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health.Findings;
-using Masterplan.Activities.Specs;
 
 namespace Masterplan.Operations.Monitoring.Status;
 

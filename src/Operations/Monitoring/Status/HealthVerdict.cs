@@ -1,7 +1,7 @@
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Health.Findings;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Health.Notifications;
+using Masterplan.Activities.Safeguards.Reservations;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Runs;
 

@@ -1,5 +1,5 @@
 using Masterplan.Activities.Health.Findings;
-using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Upgrades;
 using Masterplan.Operations.Runs;

@@ -1,9 +1,9 @@
-using Masterplan.Activities.Frames;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health.Findings;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Safeguards.Frames;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Certificates;
 using Masterplan.Operations.Runs;
@@ -100,7 +100,7 @@ internal sealed class UnfinishedWork(
         input.Values[RunInput.ClusterName] = plan.Name;
         var scope = new OperationScope(services, input, token) { Run = run.Id, Began = run.CreatedAt };
         var operation = Operation.Find(run.DefinitionId)!;
-        var isReplacement = Safeguards.Turns.GetValueOrDefault(run.DefinitionId) is { Replaces: true };
+        var isReplacement = SafeguardRules.Turns.GetValueOrDefault(run.DefinitionId) is { Replaces: true };
         return new(run, operation, scope, isReplacement ? (await operation.LostMachinesAsync(scope))[0] : null);
     }
 

@@ -1,6 +1,6 @@
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Composition;
 using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Records;
 using Masterplan.Operations.Setup;
 
 namespace Masterplan.Operations.Monitoring.Support;

@@ -1,10 +1,11 @@
 using System.IO.Compression;
 using System.Reflection;
 using System.Runtime.InteropServices;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Health.Repair;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Repair;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Monitoring.Status;
 using Masterplan.Operations.Runs;

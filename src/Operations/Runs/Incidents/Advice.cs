@@ -1,5 +1,5 @@
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Health.Notifications;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Operations.Runs.Incidents;
 

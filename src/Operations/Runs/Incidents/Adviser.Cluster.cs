@@ -1,7 +1,7 @@
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Health.Notifications;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Steps;
 using static Masterplan.Operations.Runs.Incidents.Way;
 
 namespace Masterplan.Operations.Runs.Incidents;

@@ -1,6 +1,6 @@
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Health.Notifications;
+using Masterplan.Activities.Workflows.Steps;
 using static Masterplan.Operations.Runs.Incidents.Way;
 
 namespace Masterplan.Operations.Runs.Incidents;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Health.Notifications;
 using static Masterplan.Operations.Runs.Incidents.Way;
 
 namespace Masterplan.Operations.Runs.Incidents;

@@ -1,8 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Activities.Health.Rules;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.State;
 using static Masterplan.Operations.Runs.Incidents.Way;
 

@@ -1,5 +1,5 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Activities;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
@@ -17,7 +17,7 @@ internal static class IncidentCauses
     {
         _ when Causes.IsAttached(fault) => null,
         ChildFailedException => new Cause.ChildFails(),
-        UnhandledOutcomeException when step.Activity is Activities.Approvals.WaitForApproval => new Cause.NotApproved(),
+        UnhandledOutcomeException when step.Activity is Activities.Safeguards.Approvals.WaitForApproval => new Cause.NotApproved(),
         UnhandledOutcomeException => new Cause.StepFails(),
         RunFailedException => new Cause.OnPurpose(),
         FaultException when step.Activity.Type == "Elsa.Fault" => new Cause.OnPurpose(),

@@ -1,6 +1,6 @@
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Health.Notifications;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.State;
 
 namespace Masterplan.Operations.Runs.Incidents;

@@ -1,7 +1,7 @@
 using Masterplan.Activities.Health.Findings;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Health.Notifications;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Catalog;
 
 namespace Masterplan.Operations.Runs.Reservations;

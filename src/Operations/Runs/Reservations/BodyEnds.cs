@@ -1,9 +1,8 @@
 using k8s.Models;
-using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Lifecycle;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Safeguards.Cleanup;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Runtime.Execution;
 using Masterplan.Runtime.Runs;
 

@@ -1,6 +1,6 @@
-using Masterplan.Activities.Etcd;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Nodes.Reboots;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Operations.Runs.Reservations;

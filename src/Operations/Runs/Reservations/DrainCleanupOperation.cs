@@ -1,6 +1,6 @@
-using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Safeguards.Cleanup;
+using Masterplan.Activities.Safeguards.Reservations;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Runs.Reservations;
 using Masterplan.Rehearsal.Latencies;

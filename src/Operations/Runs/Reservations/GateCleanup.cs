@@ -1,6 +1,7 @@
-using Masterplan.Activities.Gates;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Health;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Safeguards.Gates;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;

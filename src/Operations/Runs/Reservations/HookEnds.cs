@@ -1,7 +1,7 @@
-using Masterplan.Activities.Hooks;
-using Masterplan.Activities.Lifecycle.Settings;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Safeguards.Gates;
+using Masterplan.Activities.Workflows.Hooks;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Execution;

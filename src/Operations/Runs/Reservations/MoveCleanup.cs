@@ -1,5 +1,5 @@
-using Masterplan.Activities.Drains;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Nodes.Drains;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Execution;

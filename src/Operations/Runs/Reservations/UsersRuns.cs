@@ -1,9 +1,9 @@
-using Masterplan.Activities.Approvals;
-using Masterplan.Activities.Hooks;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Records.Claims;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Runbooks;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Safeguards.Approvals;
+using Masterplan.Activities.Safeguards.Coordination;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Hooks;
+using Masterplan.Activities.Workflows.Runbooks;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Activities;

@@ -1,5 +1,5 @@
 using System.Text.Encodings.Web;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Runs.Incidents;
 using Masterplan.Runtime.Authoring;

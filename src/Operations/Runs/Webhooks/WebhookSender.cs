@@ -1,5 +1,5 @@
-using Masterplan.Activities.Lifecycle;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Health.Notifications;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Authoring;
 

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Rehearsal.Cloud.Requests;
 using Masterplan.Rehearsal.Cloud.State;
 using Masterplan.Rehearsal.Faults;

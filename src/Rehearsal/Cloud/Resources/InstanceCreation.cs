@@ -1,6 +1,6 @@
 using System.IO.Compression;
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Rehearsal.Cloud.Requests;
 using Masterplan.Rehearsal.Cloud.State;
 using Masterplan.Rehearsal.Faults;

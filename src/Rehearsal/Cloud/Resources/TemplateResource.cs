@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Rehearsal.Cloud.Requests;
 using Masterplan.Rehearsal.Cloud.State;
 using Masterplan.Rehearsal.Kubernetes.Objects;

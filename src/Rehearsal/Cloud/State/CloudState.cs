@@ -1,5 +1,5 @@
 using System.Text.Json.Serialization;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Rehearsal.Cloud.Requests;
 using Masterplan.Rehearsal.Cloud.Resources;
 

@@ -1,5 +1,5 @@
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes.Admission;
-using Masterplan.Activities.Specs;
 using Masterplan.Rehearsal.Kubernetes.Api;
 using Masterplan.Rehearsal.Kubernetes.Components;
 using Masterplan.Rehearsal.Kubernetes.Objects;

@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Rehearsal.Kubernetes.Access;
 using Masterplan.Rehearsal.Kubernetes.Controllers;
 using Masterplan.Rehearsal.Kubernetes.Objects;

@@ -1,7 +1,8 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Artifacts;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Rehearsal.Kubernetes.Api;
 using Masterplan.Rehearsal.Processes;
 using CloudEndpoint = Masterplan.Activities.Composition.CloudEndpoint;

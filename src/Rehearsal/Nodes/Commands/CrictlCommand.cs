@@ -1,4 +1,4 @@
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Latencies;
 using Masterplan.Rehearsal.Nodes.Pods;

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Nodes.Etcd;
 using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;

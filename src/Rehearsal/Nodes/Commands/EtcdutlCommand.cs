@@ -1,5 +1,6 @@
 using System.IO.Hashing;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Nodes.Etcd;
 using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;

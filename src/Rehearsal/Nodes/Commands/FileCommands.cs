@@ -1,4 +1,4 @@
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Rehearsal.Nodes.Disks;
 using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
 

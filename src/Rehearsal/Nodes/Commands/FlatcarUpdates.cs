@@ -1,5 +1,5 @@
-using Masterplan.Activities.Lifecycle;
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Nodes.Reboots;
 using Masterplan.Rehearsal.Nodes.Disks;
 using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
 

@@ -1,5 +1,5 @@
 using System.IO.Compression;
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Rehearsal.Kubernetes.Api;
 using Masterplan.Rehearsal.Kubernetes.Components;
 using Masterplan.Rehearsal.Kubernetes.Objects;

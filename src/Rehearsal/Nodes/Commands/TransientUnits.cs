@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Rehearsal.Nodes.Processes;
 using Masterplan.Rehearsal.Nodes.Units;
 using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;

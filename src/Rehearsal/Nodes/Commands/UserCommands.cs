@@ -1,4 +1,4 @@
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
 
 namespace Masterplan.Rehearsal.Nodes.Commands;

@@ -1,5 +1,5 @@
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Rehearsal.Kubernetes.Controllers;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Rehearsal.Nodes.Processes;
 
 namespace Masterplan.Rehearsal.Nodes.Etcd;

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Rehearsal.Kubernetes.Access;
 using Masterplan.Rehearsal.Kubernetes.Api;
 using Masterplan.Rehearsal.Kubernetes.Controllers;

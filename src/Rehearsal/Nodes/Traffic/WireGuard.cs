@@ -1,6 +1,6 @@
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.WireGuard;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
 
 namespace Masterplan.Rehearsal.Nodes.Traffic;

@@ -1,5 +1,5 @@
-using Masterplan.Activities.Hooks;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Hooks;
 using Masterplan.Operations.Triggers;
 using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Authoring;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Operations.Access;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Server.Elsa.Requests;

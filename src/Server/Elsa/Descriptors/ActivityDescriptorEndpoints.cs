@@ -1,4 +1,4 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Server.Elsa.Definitions;
 using Masterplan.Server.Elsa.Requests;

@@ -1,5 +1,6 @@
-using Masterplan.Activities.Lifecycle;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Bootstrap;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Authoring;
 

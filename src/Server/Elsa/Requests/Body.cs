@@ -1,5 +1,5 @@
 using System.IO.Compression;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Runs;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Operations.Catalog;
 using Masterplan.Server.Api;
 using Microsoft.AspNetCore.Http.HttpResults;

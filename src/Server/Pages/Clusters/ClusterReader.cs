@@ -1,6 +1,6 @@
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Operations.Clusters.Backups;
 using Masterplan.Operations.Monitoring.Status;
 using Masterplan.Operations.Runs;

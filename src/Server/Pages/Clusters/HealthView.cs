@@ -1,5 +1,5 @@
 using Masterplan.Activities.Health.Findings;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Monitoring.Status;
 using Masterplan.Server.Pages.Manual;
 using Masterplan.Server.Pages.Parts;

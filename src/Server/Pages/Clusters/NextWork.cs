@@ -1,4 +1,4 @@
-using Masterplan.Activities.Lifecycle;
+using Masterplan.Activities.Certificates;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Backups;
 using Masterplan.Operations.Clusters.Certificates;

@@ -1,5 +1,6 @@
-using Masterplan.Activities.Approvals;
-using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Safeguards.Approvals;
+using Masterplan.Activities.Safeguards.Coordination;
+using Masterplan.Activities.Safeguards.Reservations;
 using Masterplan.Activities.Upgrades;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Upgrades;

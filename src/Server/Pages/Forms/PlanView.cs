@@ -1,5 +1,5 @@
-using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Lifecycle.Planning;
+using Masterplan.Activities.Clusters.Plans;
+using Masterplan.Activities.Nodes.Drains;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Plans;
 using Masterplan.Server.Pages.Parts;

@@ -1,6 +1,6 @@
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.Artifacts;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Exoscale;
 using Masterplan.Operations.Setup;
 

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Operations.Clusters.Bootstrap;
 
 namespace Masterplan.Server.Pages.Forms;

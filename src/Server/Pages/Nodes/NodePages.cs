@@ -1,6 +1,6 @@
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Monitoring.Nodes;

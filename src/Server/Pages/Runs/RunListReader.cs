@@ -1,4 +1,4 @@
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Runs;
 using Masterplan.Server.Api;
 using Masterplan.Server.Elsa.Definitions.Shipped;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Drills;
+using Masterplan.Activities.Backups.Drills;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Backups;
 using Masterplan.Operations.Clusters.Upgrades;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Operations.Runs;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Operations.Monitoring.Status;
 using Masterplan.Operations.Schedules;
 using Masterplan.Server.Pages.Clusters;

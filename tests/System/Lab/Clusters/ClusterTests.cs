@@ -1,8 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
-using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.ControlPlane.Etcd;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Nodes.Reboots;
 using Masterplan.Lab.Linux;
 
 namespace Masterplan.Lab.Tests.Clusters;

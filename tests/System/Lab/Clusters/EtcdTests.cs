@@ -1,7 +1,7 @@
+using Masterplan.Activities.Certificates.Keys;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Pki;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
 using Masterplan.Lab.Linux;
 using Microsoft.Extensions.Time.Testing;
 

@@ -1,9 +1,9 @@
 using System.Formats.Tar;
 using System.Security.Cryptography;
 using System.Text;
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.Artifacts;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Lab.Linux;
 
 namespace Masterplan.Lab.Tests.Nodes;

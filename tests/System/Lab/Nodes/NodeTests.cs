@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Commands;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Programs;
 using Masterplan.Tests.Support;
 
@@ -361,7 +362,7 @@ public sealed partial class NodeTests(LabCluster lab) : IClassFixture<LabCluster
     {
         using var doors = new Activities.Nodes.Ssh.SshConnector(lab.HostKeys, TimeProvider.System);
         await using var open = await doors.OpenAsync(lab.Target(Name), Token);
-        var other = lab.Target(Name) with { Key = Activities.Records.SshKey.Create("other") };
+        var other = lab.Target(Name) with { Key = Activities.Clusters.Records.SshKey.Create("other") };
         var refused = await Should.ThrowAsync<NodeException>(() => doors.OpenAsync(other, Token));
         refused.Message.ShouldContain("Permission denied");
     }

@@ -1,6 +1,6 @@
 using System.Text;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.WireGuard;
-using Masterplan.Activities.Specs;
 
 namespace Masterplan.Rehearsals.Tunnel;
 
@@ -175,7 +175,7 @@ public sealed class KernelTunnelTests(KernelGuest guest) : IClassFixture<KernelG
     private Task<string> WriteSettingsAsync(int node, TunnelState state) =>
         guest.RunAsync(KernelGuest.Writing(SettingsOf(state).Content, $"/machines/node{node}/etc/{Path.GetFileName(TunnelFiles.SettingsPath)}"));
 
-    private Activities.Nodes.NodeFile SettingsOf(TunnelState state) => TunnelFiles.Settings(Network, state,
+    private Activities.Nodes.Connections.NodeFile SettingsOf(TunnelState state) => TunnelFiles.Settings(Network, state,
         from report in _reports
         let address = $"192.0.2.{report.Key}"
         select new MeshNode(new("instance", $"node{report.Key}", "", address, ""), address, true, new("", report.Value.Keys, "")));

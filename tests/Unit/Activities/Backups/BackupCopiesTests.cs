@@ -1,9 +1,10 @@
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Composition;
+using Masterplan.Activities.Certificates.KeyRings;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Releases;
 using Masterplan.Services;
 using Microsoft.AspNetCore.DataProtection;

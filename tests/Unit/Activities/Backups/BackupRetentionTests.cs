@@ -1,7 +1,6 @@
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 
 namespace Masterplan.Activities.Tests.Backups;
 

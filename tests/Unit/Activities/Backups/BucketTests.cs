@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Masterplan.Activities.Backups;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Services;
 using Microsoft.Extensions.Time.Testing;

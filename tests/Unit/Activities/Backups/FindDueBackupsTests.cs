@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Safeguards.Reservations;
 using Masterplan.Runtime.Authoring;
 using Microsoft.Extensions.DependencyInjection;
 

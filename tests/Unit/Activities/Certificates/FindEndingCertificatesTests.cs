@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Pki;
+using Masterplan.Activities.Certificates.Keys;
 using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Activities.Tests.Certificates;

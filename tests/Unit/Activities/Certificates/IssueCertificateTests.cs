@@ -1,5 +1,6 @@
-using Masterplan.Activities.Pki;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Certificates.Keys;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Activities.Tests.Certificates;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Exoscale;
 using Masterplan.Exoscale.AntiAffinityGroups;
 using Masterplan.Exoscale.BlockStorage;

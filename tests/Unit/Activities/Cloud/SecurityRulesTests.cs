@@ -1,5 +1,5 @@
 using Masterplan.Activities.Cloud;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Exoscale.SecurityGroups;
 
 namespace Masterplan.Activities.Tests.Cloud;

@@ -1,9 +1,8 @@
-using Masterplan.Activities.Etcd;
+using Masterplan.Activities.ControlPlane.Etcd;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Traffic;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
 using static Masterplan.Activities.Tests.Health.Snapshots;
 
 namespace Masterplan.Activities.Tests.Health;

@@ -1,11 +1,12 @@
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
 using Masterplan.Exoscale.ElasticIps;
 using Masterplan.Exoscale.Instances;
 using Masterplan.Exoscale.SecurityGroups;

@@ -1,9 +1,9 @@
 using System.Text.Json;
-using Masterplan.Activities.Gates;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Traffic;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Safeguards.Gates;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Tests.Health;
 

@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
 using k8s.Models;
-using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.ControlPlane.Etcd;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Tests.Health;
 

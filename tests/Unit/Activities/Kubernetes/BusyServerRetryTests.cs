@@ -1,6 +1,6 @@
 using System.Net;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Tests.Kubernetes;
 

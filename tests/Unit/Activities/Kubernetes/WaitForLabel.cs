@@ -1,8 +1,7 @@
 using System.ComponentModel.DataAnnotations;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Activities.Tests.Kubernetes;

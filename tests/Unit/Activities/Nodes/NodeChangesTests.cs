@@ -1,4 +1,5 @@
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
 
 namespace Masterplan.Activities.Tests.Nodes;

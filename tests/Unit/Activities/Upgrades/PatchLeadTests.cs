@@ -1,6 +1,5 @@
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health.Findings;
-using Masterplan.Activities.Patches;
-using Masterplan.Activities.Specs;
 using Masterplan.Activities.Upgrades.Patches;
 
 namespace Masterplan.Activities.Tests.Upgrades;

@@ -1,5 +1,5 @@
 using CsCheck;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Upgrades;
 
 namespace Masterplan.Activities.Tests.Upgrades;
 

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Upgrades;
 
 namespace Masterplan.Activities.Tests.Upgrades;
 

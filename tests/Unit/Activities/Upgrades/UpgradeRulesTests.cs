@@ -1,5 +1,5 @@
-using Masterplan.Activities.Lifecycle;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Upgrades;
 
 namespace Masterplan.Activities.Tests.Upgrades;
 

@@ -1,6 +1,6 @@
 using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
-using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Cloud.Provisioning;
 using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Activities.Tests.Workflows;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Tests.Workflows;
 

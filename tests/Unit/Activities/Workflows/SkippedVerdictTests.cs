@@ -62,7 +62,7 @@ public sealed class SkippedVerdictTests
     private static List<ActivityDescriptor> StepsOf<T>(TestHost host) =>
     [
         .. from step in host.Services.GetRequiredService<IActivityRegistry>().Descriptors
-           where step.Create() is T and (Masterplan.Activities.Steps.DurableActivity or Masterplan.Runtime.Activities.Http.FlowSendHttpRequest)
+           where step.Create() is T and (Masterplan.Activities.Workflows.Steps.DurableActivity or Masterplan.Runtime.Activities.Http.FlowSendHttpRequest)
            select step,
     ];
 

@@ -36,7 +36,7 @@ internal static class LayerOrder
             Setup
             """,
         ["src/Activities"] = """
-            Workflows/Composition  Workflows/Compatibility
+            Composition  Workflows/Compatibility
             Backups/Recovery  Backups/Undeletion  Cloud/Selftest  Health/Diagnosis  Safeguards/Prerequisites
             Clusters/Bootstrap  Backups/Drills  Workflows/Runbooks
             Safeguards/Frames
@@ -87,13 +87,4 @@ internal static class LayerOrder
         .SelectMany(project => Of(project).Keys)
         .Where(layer => $"{folder}/".StartsWith($"{layer}/", StringComparison.Ordinal))
         .MaxBy(layer => layer.Length) ?? folder;
-
-    /// <summary>The namespaces of the activities were released without their groups, so Nodes/Drains is Activities.Drains.</summary>
-    public static string NamespaceOf(string folder)
-    {
-        var parts = folder.Split('/').ToList();
-        if (Around(folder).Split('/') is ["src", "Activities", _, _])
-            parts.RemoveAt(2);
-        return string.Join('.', ["Masterplan", .. parts.Skip(1)]);
-    }
 }

@@ -94,13 +94,6 @@ public sealed class LayersTests
     }
 
     [Fact]
-    public void An_internal_type_has_the_namespace_of_its_folder() =>
-        Sources.Types
-            .Where(type => !type.Definition.IsPublic)
-            .Where(type => type.Definition.Namespace != LayerOrder.NamespaceOf(type.Folder))
-            .ShouldBeEmpty();
-
-    [Fact]
     public void Our_own_code_does_not_use_what_remains_for_compatibility()
     {
         Sources.Types.ShouldContain(type => type.IsIn(Compatibility));

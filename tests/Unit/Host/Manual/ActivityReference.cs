@@ -1,6 +1,6 @@
-using Masterplan.Activities.Prerequisites;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Safeguards.Prerequisites;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Server.Elsa.Descriptors;
 

@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Reflection;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Health.Notifications;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Simulator.Checks;
 
 namespace Masterplan.Host.Tests.Manual;

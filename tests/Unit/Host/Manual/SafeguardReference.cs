@@ -1,4 +1,4 @@
-using Masterplan.Activities.Frames;
+using Masterplan.Activities.Safeguards.Frames;
 
 namespace Masterplan.Host.Tests.Manual;
 
@@ -6,7 +6,7 @@ internal static class SafeguardReference
 {
     public static Markdown Turns() => Table(
         ["Workflow", "A master is changed only when", "Drain", "Gate", "Notes"],
-        Safeguards.Turns,
+        SafeguardRules.Turns,
         rules => [QuorumOf(rules), DrainOf(rules), Mark(rules.PassesGate && !rules.Removes), NoteOf(rules)]);
 
     public static Markdown Operations() => Table(
@@ -14,7 +14,7 @@ internal static class SafeguardReference
             "Workflow", "Lock", "Backup", "Baseline", "Gate of new nodes", "Spread add-ons", "Update bucket", "Healthy control plane",
             "Gate of the cluster",
         ],
-        Safeguards.Operations,
+        SafeguardRules.Operations,
         rules =>
         [
             Mark(rules.LockPurpose is not null), Mark(rules.BacksUp), Mark(rules.NotesBaseline), Mark(rules.TestsNewNodes), Mark(rules.MovesPods),

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Reflection;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Exoscale;
 using Masterplan.Host.Commands;
 using Masterplan.Operations.Runs;

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Frames;
+using Masterplan.Activities.Safeguards.Frames;
 using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Server.Elsa.Descriptors;
 using Masterplan.Tests.Support;
@@ -53,7 +53,7 @@ internal sealed class WorkflowOutline
 
     private static IEnumerable<string> SafeguardsOf(string id)
     {
-        if (Safeguards.Operations.GetValueOrDefault(id) is { } operation)
+        if (SafeguardRules.Operations.GetValueOrDefault(id) is { } operation)
         {
             (bool Applies, string Text)[] all =
             [
@@ -69,7 +69,7 @@ internal sealed class WorkflowOutline
             return all.Where(one => one.Applies).Select(one => one.Text);
         }
 
-        if (Safeguards.Turns.GetValueOrDefault(id) is not { } turn)
+        if (SafeguardRules.Turns.GetValueOrDefault(id) is not { } turn)
             return [];
 
         (bool Applies, string Text)[] ofTurn =

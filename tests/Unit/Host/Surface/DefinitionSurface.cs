@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Tests.Support;

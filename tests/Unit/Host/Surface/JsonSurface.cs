@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Masterplan.Activities.Drills;
-using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Backups.Drills;
 using Masterplan.Host.Commands;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Approvals;
@@ -34,7 +34,7 @@ internal static class JsonSurface
         ("certificates", typeof(CertificateLine)),
         ("export", Anonymous("file", "bytes")),
         ("import", Anonymous("file", "madeAt")),
-        ("key-ring", typeof(Activities.KeyRings.KeyRingStatus)),
+        ("key-ring", typeof(Activities.Certificates.KeyRings.KeyRingStatus)),
         ("notifications", typeof(NotificationsView)),
         ("notifications add", typeof(NewChannel)),
         ("notifications test", typeof(ChannelTest)),
@@ -53,7 +53,7 @@ internal static class JsonSurface
         ("status NAME", typeof(ClusterStatus)),
         ("support-bundle", typeof(SavedBundle)),
         ("upgrade --check", Anonymous("finding")),
-        ("upgrade --check, a workload", typeof(Activities.Kubernetes.Drain.WorkloadForecast)),
+        ("upgrade --check, a workload", typeof(Activities.Nodes.Drains.WorkloadForecast)),
         ("workflows", typeof(WorkflowLine)),
         ("workflows apply, check and export", typeof(WorkflowFileLine)),
         ("workflows diff", typeof(WorkflowDifference)),

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Exoscale;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Tests.Support;

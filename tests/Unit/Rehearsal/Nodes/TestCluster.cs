@@ -88,11 +88,11 @@ public sealed class TestCluster : IAsyncDisposable
             (await Run(machine, "systemctl", "enable", "--now", "flanneld", "kubelet")).Error.ShouldBe(string.Empty);
     }
 
-    public Task<Activities.Nodes.CommandResult> Etcdctl(Machine on, params string[] words) => Run(
+    public Task<Activities.Nodes.Connections.CommandResult> Etcdctl(Machine on, params string[] words) => Run(
         on, ["etcdctl", "--endpoints", "https://127.0.0.1:2379", "--cacert", "/etc/infra-etcd/pki/ca.crt", "--cert", "/etc/infra-etcd/pki/server.crt", "--key", "/etc/infra-etcd/pki/server.key", .. words]);
 
     /// <summary>Outside of the test's own context, because conditions block until they have the result.</summary>
-    public Task<Activities.Nodes.CommandResult> Run(Machine on, params string[] argv) =>
+    public Task<Activities.Nodes.Connections.CommandResult> Run(Machine on, params string[] argv) =>
         Task.Run(() => Node(on).Commands.RunAsync(argv, null, CancellationToken.None));
 
     public async Task Until(Func<bool> condition, string what, int seconds = 180)

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Runbooks;
 using Masterplan.Operations.Workflows;

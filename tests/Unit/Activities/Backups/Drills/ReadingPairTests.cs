@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Drills;
+using Masterplan.Activities.Backups.Drills;
 
 namespace Masterplan.Activities.Tests.Backups.Drills;
 

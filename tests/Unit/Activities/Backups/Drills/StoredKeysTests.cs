@@ -1,4 +1,4 @@
-using Masterplan.Activities.Drills;
+using Masterplan.Activities.Backups.Drills;
 
 namespace Masterplan.Activities.Tests.Backups.Drills;
 

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Undeletion;
+using Masterplan.Activities.Backups.Undeletion;
 
 namespace Masterplan.Activities.Tests.Backups.Undeletion;
 

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Pki;
+using Masterplan.Activities.Certificates.Keys;
 
 namespace Masterplan.Activities.Tests.Certificates.Keys;
 
@@ -138,7 +138,7 @@ public sealed class CertificateFactoryTests : IDisposable
     {
         pki.Issue(TestAuthorities.Profiles[0]).ToString().ShouldBe("a certificate and its key");
         CertificateFactory.CreateKeyPair().ToString().ShouldBe("a key pair");
-        Masterplan.Activities.Records.SshKey.Create("x").ToString().ShouldBe("an SSH key");
+        Masterplan.Activities.Clusters.Records.SshKey.Create("x").ToString().ShouldBe("an SSH key");
     }
 
     public void Dispose() => openSsl.Dispose();

@@ -1,5 +1,5 @@
 using System.Text;
-using Masterplan.Activities.Pki;
+using Masterplan.Activities.Certificates.Keys;
 
 namespace Masterplan.Activities.Tests.Certificates.Keys;
 

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Pki;
+using Masterplan.Activities.Certificates.Keys;
 
 namespace Masterplan.Activities.Tests.Certificates.Keys;
 

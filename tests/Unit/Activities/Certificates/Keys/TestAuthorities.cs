@@ -1,5 +1,5 @@
-using Masterplan.Activities.Pki;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Certificates.Keys;
+using Masterplan.Activities.Clusters.Specs;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Masterplan.Activities.Tests.Certificates.Keys;

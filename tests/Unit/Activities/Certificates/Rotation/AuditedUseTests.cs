@@ -1,4 +1,4 @@
-using Masterplan.Activities.Rotation;
+using Masterplan.Activities.Certificates.Rotation;
 
 namespace Masterplan.Activities.Tests.Certificates.Rotation;
 

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Cloud;
+using Masterplan.Activities.Cloud.Provisioning;
 using Masterplan.Exoscale.InstanceTypes;
 using Masterplan.Exoscale.PrivateNetworks;
 using Masterplan.Exoscale.Quotas;

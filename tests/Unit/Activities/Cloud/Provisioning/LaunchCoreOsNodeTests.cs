@@ -1,8 +1,9 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Cloud;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale.Instances;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Runs;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Selftest;
+using Masterplan.Activities.Cloud.Selftest;
 
 namespace Masterplan.Activities.Tests.Cloud.Selftest;
 

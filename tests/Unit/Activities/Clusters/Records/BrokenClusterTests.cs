@@ -1,7 +1,8 @@
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Lifecycle;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Safeguards.Cleanup;
+using Masterplan.Activities.Upgrades;
 using Masterplan.Runtime.Authoring;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;

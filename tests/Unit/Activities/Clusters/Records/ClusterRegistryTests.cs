@@ -1,6 +1,6 @@
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.Artifacts;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Activities.Tests.Clusters.Records;

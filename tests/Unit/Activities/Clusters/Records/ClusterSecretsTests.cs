@@ -1,6 +1,6 @@
-using Masterplan.Activities.Pki;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Certificates.Keys;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Workflows.Steps;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Masterplan.Activities.Tests.Clusters.Records;

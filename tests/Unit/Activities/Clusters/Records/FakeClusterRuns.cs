@@ -1,4 +1,4 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Safeguards.Reservations;
 
 namespace Masterplan.Activities.Tests.Clusters.Records;
 

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 
 namespace Masterplan.Activities.Tests.Clusters.Records;
 

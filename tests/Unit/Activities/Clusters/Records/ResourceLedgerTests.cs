@@ -1,4 +1,4 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Specs;
 
 namespace Masterplan.Activities.Tests.Clusters.Records;
 

@@ -1,6 +1,6 @@
 using System.Text;
-using Masterplan.Activities.Composition;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Certificates.KeyRings;
+using Masterplan.Activities.Clusters.Records;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.EntityFrameworkCore;

@@ -1,5 +1,5 @@
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Tests.Clusters.Specs;
 

@@ -1,5 +1,5 @@
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Specs;
 using NJsonSchema;
 
 namespace Masterplan.Activities.Tests.Clusters.Specs;

@@ -1,6 +1,6 @@
 using System.Collections;
 using System.Text;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 
 namespace Masterplan.Activities.Tests.Clusters.Specs;
 

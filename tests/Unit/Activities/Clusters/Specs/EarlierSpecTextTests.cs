@@ -1,5 +1,5 @@
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 
 namespace Masterplan.Activities.Tests.Clusters.Specs;
 

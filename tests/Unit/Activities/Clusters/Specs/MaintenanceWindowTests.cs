@@ -1,5 +1,5 @@
 using System.Globalization;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 
 namespace Masterplan.Activities.Tests.Clusters.Specs;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Tests.Clusters.Specs;
 

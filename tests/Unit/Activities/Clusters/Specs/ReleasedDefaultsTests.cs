@@ -1,9 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
-using Masterplan.Activities.AddOns;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Specs;
 using Masterplan.Tests.Support;
 
 namespace Masterplan.Activities.Tests.Clusters.Specs;

@@ -1,9 +1,9 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.AddOns;
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Kubernetes.AddOns;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale;
 
 namespace Masterplan.Activities.Tests.Clusters.Specs;

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Tests.Clusters.Specs;
 

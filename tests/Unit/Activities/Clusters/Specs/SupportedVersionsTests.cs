@@ -1,5 +1,5 @@
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes.AddOns;
-using Masterplan.Activities.Specs;
 using Masterplan.Tests.Support;
 
 namespace Masterplan.Activities.Tests.Clusters.Specs;

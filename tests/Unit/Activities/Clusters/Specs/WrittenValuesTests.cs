@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using CsCheck;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Tests.Clusters.Specs;
 

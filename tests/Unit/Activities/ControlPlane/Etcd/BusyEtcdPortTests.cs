@@ -1,4 +1,4 @@
-using Masterplan.Activities.Etcd;
+using Masterplan.Activities.ControlPlane.Etcd;
 using Masterplan.Activities.Nodes.Files;
 
 namespace Masterplan.Activities.Tests.ControlPlane.Etcd;

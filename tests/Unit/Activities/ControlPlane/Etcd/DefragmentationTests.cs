@@ -1,4 +1,4 @@
-using Masterplan.Activities.Etcd;
+using Masterplan.Activities.ControlPlane.Etcd;
 using Masterplan.Tests.Support;
 
 namespace Masterplan.Activities.Tests.ControlPlane.Etcd;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Etcd;
+using Masterplan.Activities.ControlPlane.Etcd;
 using Masterplan.Activities.Nodes.Files;
 
 namespace Masterplan.Activities.Tests.ControlPlane.Etcd;
@@ -117,7 +117,7 @@ public sealed class EtcdCtlTests
 
     [Fact]
     public void Another_etcd_cluster_is_refused() =>
-        Should.Throw<Masterplan.Activities.Steps.ConfigurationException>(() => EtcdCluster.Parse("events")).Message.ShouldBe("The etcd cluster: 'events' is neither 'infra' nor 'kubernetes'.");
+        Should.Throw<Masterplan.Activities.Workflows.Steps.ConfigurationException>(() => EtcdCluster.Parse("events")).Message.ShouldBe("The etcd cluster: 'events' is neither 'infra' nor 'kubernetes'.");
 
     private static Task<EtcdObservation> ObserveAsync(ScriptedNode node) => new EtcdCtl(node, EtcdCluster.Kubernetes, Masters).ObserveAsync(TestContext.Current.CancellationToken);
 }

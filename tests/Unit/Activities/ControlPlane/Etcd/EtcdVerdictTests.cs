@@ -1,4 +1,4 @@
-using Masterplan.Activities.Etcd;
+using Masterplan.Activities.ControlPlane.Etcd;
 
 namespace Masterplan.Activities.Tests.ControlPlane.Etcd;
 

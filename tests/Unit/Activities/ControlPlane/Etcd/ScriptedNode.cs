@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 
 namespace Masterplan.Activities.Tests.ControlPlane.Etcd;
 

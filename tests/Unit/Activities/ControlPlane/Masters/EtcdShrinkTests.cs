@@ -1,5 +1,5 @@
-using Masterplan.Activities.Etcd;
-using Masterplan.Activities.Masters;
+using Masterplan.Activities.ControlPlane.Etcd;
+using Masterplan.Activities.ControlPlane.Masters;
 
 namespace Masterplan.Activities.Tests.ControlPlane.Masters;
 

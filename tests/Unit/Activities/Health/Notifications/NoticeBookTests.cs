@@ -1,4 +1,4 @@
-using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Health.Notifications;
 
 namespace Masterplan.Activities.Tests.Health.Notifications;
 

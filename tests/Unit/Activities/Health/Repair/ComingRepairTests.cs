@@ -1,5 +1,5 @@
 using Masterplan.Activities.Health;
-using Masterplan.Activities.Repair;
+using Masterplan.Activities.Health.Repair;
 
 namespace Masterplan.Activities.Tests.Health.Repair;
 

@@ -1,7 +1,7 @@
 using k8s.Models;
-using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Repair;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Health.Repair;
+using Masterplan.Activities.Kubernetes.Marks;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Tests.Health.Repair;
 

@@ -1,7 +1,7 @@
 using k8s.Models;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Tests.Health.Traffic;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using Masterplan.Activities.Health.Usage;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Workflows.Scopes;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 

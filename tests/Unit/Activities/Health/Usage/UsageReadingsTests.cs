@@ -4,7 +4,7 @@ using k8s.Models;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Health.Usage;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 
 namespace Masterplan.Activities.Tests.Health.Usage;
 

@@ -1,9 +1,8 @@
 using System.Text.Json.Nodes;
-using Masterplan.Activities.AddOns;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.AddOns;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Tests.Support;
 
 namespace Masterplan.Activities.Tests.Kubernetes.AddOns;

@@ -1,6 +1,6 @@
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Tests.Kubernetes.AddOns;
 

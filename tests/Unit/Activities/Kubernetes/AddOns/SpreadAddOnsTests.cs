@@ -1,5 +1,5 @@
 using k8s.Models;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Activities.Tests.Kubernetes.AddOns;

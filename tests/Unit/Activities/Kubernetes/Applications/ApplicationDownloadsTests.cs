@@ -1,5 +1,5 @@
-using Masterplan.Activities.Applications;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Kubernetes.Applications;
 
 namespace Masterplan.Activities.Tests.Kubernetes.Applications;
 

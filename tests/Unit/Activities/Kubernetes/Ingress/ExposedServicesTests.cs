@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Ingress;
 
 namespace Masterplan.Activities.Tests.Kubernetes.Ingress;
 

@@ -1,5 +1,5 @@
 using k8s.Models;
-using Masterplan.Activities.Kubernetes;
+using Masterplan.Activities.Kubernetes.Marks;
 
 namespace Masterplan.Activities.Tests.Kubernetes.Marks;
 

@@ -1,5 +1,5 @@
 using k8s.Models;
-using Masterplan.Activities.Kubernetes.Drain;
+using Masterplan.Activities.Kubernetes.Workloads;
 
 namespace Masterplan.Activities.Tests.Kubernetes.Workloads;
 

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Workloads;
+using Masterplan.Activities.Kubernetes.Workloads;
 
 namespace Masterplan.Activities.Tests.Kubernetes.Workloads;
 

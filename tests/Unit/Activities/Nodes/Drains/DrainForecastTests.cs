@@ -1,12 +1,11 @@
 using System.Text.Json.Nodes;
 using k8s;
 using k8s.Models;
-using Masterplan.Activities.Drains;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Kubernetes.Workloads;
+using Masterplan.Activities.Nodes.Drains;
 using Masterplan.Activities.Tests.Kubernetes;
-using Masterplan.Activities.Workloads;
 
 namespace Masterplan.Activities.Tests.Nodes.Drains;
 

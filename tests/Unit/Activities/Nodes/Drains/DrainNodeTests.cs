@@ -1,4 +1,4 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Tests.Kubernetes;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;

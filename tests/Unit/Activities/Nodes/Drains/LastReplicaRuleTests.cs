@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using k8s.Models;
-using Masterplan.Activities.Drains;
+using Masterplan.Activities.Kubernetes.Workloads;
+using Masterplan.Activities.Nodes.Drains;
 using Masterplan.Activities.Tests.Kubernetes;
-using Masterplan.Activities.Workloads;
 
 namespace Masterplan.Activities.Tests.Nodes.Drains;
 

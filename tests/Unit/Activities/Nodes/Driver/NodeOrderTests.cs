@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Driver;
+using Masterplan.Activities.Nodes.Driver;
 using Masterplan.Tests.Support;
 
 namespace Masterplan.Activities.Tests.Nodes.Driver;

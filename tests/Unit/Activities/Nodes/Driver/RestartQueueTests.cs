@@ -1,6 +1,6 @@
-using Masterplan.Activities.Driver;
-using Masterplan.Activities.Lifecycle.Settings;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Nodes.Driver;
+using Masterplan.Activities.Safeguards.Gates;
 
 namespace Masterplan.Activities.Tests.Nodes.Driver;
 

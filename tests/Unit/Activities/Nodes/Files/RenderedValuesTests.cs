@@ -2,14 +2,14 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Certificates.Keys;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Nodes.Ignition;
-using Masterplan.Activities.Pki;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Tests.Support;
 
 namespace Masterplan.Activities.Tests.Nodes.Files;

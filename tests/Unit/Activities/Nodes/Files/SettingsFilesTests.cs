@@ -1,10 +1,10 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
-using Masterplan.Activities.Settings;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Nodes.Settings;
 
 namespace Masterplan.Activities.Tests.Nodes.Files;
 

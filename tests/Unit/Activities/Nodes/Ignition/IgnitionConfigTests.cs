@@ -1,9 +1,9 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Nodes.Ignition;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Tests.Nodes.Ignition;
 
@@ -54,7 +54,7 @@ public sealed class IgnitionConfigTests
     [Fact]
     public void User_data_holds_no_secret_and_only_pinned_downloads()
     {
-        var key = Masterplan.Activities.Records.SshKey.Create("masterplan@demo");
+        var key = Masterplan.Activities.Clusters.Records.SshKey.Create("masterplan@demo");
         var text = IgnitionConfig.Render(TestPlans.Plan(), TestPlans.Plan().Node("demo-master-1"), new(1, 36, 8), key.PublicKey, Checksums(TestPlans.Plan()));
         text.ShouldNotContain("PRIVATE");
         foreach (var line in key.PrivateKey.Split('\n').Where(line => line.Length > 20))

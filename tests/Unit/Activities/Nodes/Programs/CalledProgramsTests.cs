@@ -1,10 +1,11 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Programs;
 using Masterplan.Activities.Nodes.Ssh;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Runbooks;
+using Masterplan.Activities.Workflows.Runbooks;
 using Masterplan.Tests.Support;
 
 namespace Masterplan.Activities.Tests.Nodes.Programs;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Tests.Support;
 
 namespace Masterplan.Activities.Tests.Nodes.Programs;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Programs;
 
 namespace Masterplan.Activities.Tests.Nodes.Programs;

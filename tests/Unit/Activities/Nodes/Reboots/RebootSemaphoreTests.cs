@@ -1,4 +1,4 @@
-using Masterplan.Activities.Etcd;
+using Masterplan.Activities.Nodes.Reboots;
 
 namespace Masterplan.Activities.Tests.Nodes.Reboots;
 

@@ -1,5 +1,5 @@
 using System.Threading.Channels;
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Ssh;
 
 namespace Masterplan.Activities.Tests.Nodes.Ssh;

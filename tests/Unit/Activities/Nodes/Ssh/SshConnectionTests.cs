@@ -1,6 +1,6 @@
-using Masterplan.Activities.Nodes;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Ssh;
-using Masterplan.Activities.Records;
 using Masterplan.Tests.Support;
 
 namespace Masterplan.Activities.Tests.Nodes.Ssh;

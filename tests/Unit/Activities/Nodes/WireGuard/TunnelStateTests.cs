@@ -1,5 +1,5 @@
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.WireGuard;
-using Masterplan.Activities.Specs;
 
 namespace Masterplan.Activities.Tests.Nodes.WireGuard;
 

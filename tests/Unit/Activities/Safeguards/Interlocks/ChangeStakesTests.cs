@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Interlocks;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Safeguards.Interlocks;
 using Masterplan.Tests.Support;
 
 namespace Masterplan.Activities.Tests.Safeguards.Interlocks;

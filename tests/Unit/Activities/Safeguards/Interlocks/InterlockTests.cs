@@ -1,6 +1,6 @@
-using Masterplan.Activities.Interlocks;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Safeguards.Interlocks;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Tests.Safeguards.Interlocks;
 

@@ -1,5 +1,5 @@
-using Masterplan.Activities.Interlocks;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Safeguards.Interlocks;
 
 namespace Masterplan.Activities.Tests.Safeguards.Interlocks;
 

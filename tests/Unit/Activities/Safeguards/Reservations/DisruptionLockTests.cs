@@ -1,4 +1,4 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Safeguards.Reservations;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Activities.Tests.Safeguards.Reservations;

@@ -1,9 +1,8 @@
 using System.Globalization;
 using System.Net;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.Artifacts;
-using Masterplan.Activities.Patches;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
 using Masterplan.Activities.Upgrades.Patches;
 
 namespace Masterplan.Activities.Tests.Upgrades.Patches;

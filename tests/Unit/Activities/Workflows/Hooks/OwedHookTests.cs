@@ -1,5 +1,5 @@
-using Masterplan.Activities.Hooks;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Hooks;
 
 namespace Masterplan.Activities.Tests.Workflows.Hooks;
 

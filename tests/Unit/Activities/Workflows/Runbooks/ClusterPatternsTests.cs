@@ -1,4 +1,4 @@
-using Masterplan.Activities.Runbooks;
+using Masterplan.Activities.Workflows.Runbooks;
 
 namespace Masterplan.Activities.Tests.Workflows.Runbooks;
 

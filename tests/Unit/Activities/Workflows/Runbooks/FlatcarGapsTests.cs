@@ -1,5 +1,5 @@
 using Masterplan.Activities.Nodes.Programs;
-using Masterplan.Activities.Runbooks;
+using Masterplan.Activities.Workflows.Runbooks;
 
 namespace Masterplan.Activities.Tests.Workflows.Runbooks;
 

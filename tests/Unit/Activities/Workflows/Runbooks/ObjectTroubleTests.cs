@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using k8s;
 using k8s.Models;
-using Masterplan.Activities.Runbooks;
+using Masterplan.Activities.Workflows.Runbooks;
 
 namespace Masterplan.Activities.Tests.Workflows.Runbooks;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using Masterplan.Activities.Runbooks;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Runbooks;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Tests.Workflows.Runbooks;
 

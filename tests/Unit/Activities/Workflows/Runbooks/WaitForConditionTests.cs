@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Runbooks;
+using Masterplan.Activities.Workflows.Runbooks;
 
 namespace Masterplan.Activities.Tests.Workflows.Runbooks;
 

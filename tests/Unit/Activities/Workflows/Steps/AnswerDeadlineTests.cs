@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Masterplan.Activities.Tests.Workflows.Steps;

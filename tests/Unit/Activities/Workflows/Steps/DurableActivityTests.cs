@@ -1,5 +1,5 @@
-using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Activities.Tests.Workflows.Steps;

@@ -3,8 +3,8 @@ using System.Reflection;
 using System.Text.Json;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes.Ssh;
-using Masterplan.Activities.Steps;
 using Masterplan.Activities.Tests.Kubernetes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Activities.Tests.Workflows.Steps;

@@ -1,5 +1,5 @@
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Tests.Workflows.Steps;
 

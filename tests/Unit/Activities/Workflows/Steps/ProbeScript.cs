@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Activities.Tests.Workflows.Steps;

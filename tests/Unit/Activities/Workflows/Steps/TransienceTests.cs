@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
-using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale;
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.KeyRings;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Certificates.KeyRings;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Host.Tests.Server.Formats;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Setup;

@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Host.Tests.Operations.Workflows;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Operations.Access;

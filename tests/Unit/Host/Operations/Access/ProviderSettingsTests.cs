@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Setup;
 using Masterplan.Server.Pages;

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text;
-using Masterplan.Activities.Provisioning;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Cloud.Provisioning;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Host.Tests.Server.Formats;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Operations.Access;
 using Masterplan.Runtime.Definitions;
@@ -71,7 +71,7 @@ public sealed class TwoClusters : IAsyncLifetime
     /// <summary>Waits until the run asks.</summary>
     public async Task<string> ApprovalOfAsync(string run)
     {
-        var book = Server.Services.GetRequiredService<Activities.Approvals.ApprovalBook>();
+        var book = Server.Services.GetRequiredService<Activities.Safeguards.Approvals.ApprovalBook>();
         string? id = null;
         await UntilAsync(async () => (id = (await book.ListAsync(null, default)).FirstOrDefault(one => one.Run == run)?.Id) is not null);
         return id!;

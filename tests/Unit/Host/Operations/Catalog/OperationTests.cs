@@ -63,7 +63,7 @@ public sealed class OperationTests
     }
 
     [Theory]
-    [InlineData("Activities", "Safeguards/Reservations", "Workflows/Composition")]
+    [InlineData("Activities", "Safeguards/Reservations", "Composition")]
     [InlineData("Operations", "Catalog", "Runs", "Runs/Webhooks", "Workflows")]
     public void No_feature_compares_workflow_ids(string root, params string[] foundations)
     {

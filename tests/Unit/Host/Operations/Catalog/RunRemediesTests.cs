@@ -1,7 +1,6 @@
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Health.Notifications;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Host.Commands;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Runs.Incidents;

@@ -1,5 +1,5 @@
-using Masterplan.Activities.Composition;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Certificates.KeyRings;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Host.Tests.Server.Exports;
 using Masterplan.Host.Tests.Server.Formats;
 using Microsoft.EntityFrameworkCore;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.KeyRings;
+using Masterplan.Activities.Certificates.KeyRings;
 
 namespace Masterplan.Host.Tests.Operations.KeyRings;
 

@@ -1,9 +1,8 @@
 using System.Net;
 using System.Security.Cryptography;
-using Masterplan.Activities.Composition;
-using Masterplan.Activities.KeyRings;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Certificates.KeyRings;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Host.Tests.Server.Formats;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Operations.Access;

@@ -1,7 +1,6 @@
 using System.Text;
-using Masterplan.Activities.Composition;
-using Masterplan.Activities.KeyRings;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Certificates.KeyRings;
+using Masterplan.Activities.Clusters.Records;
 using Microsoft.EntityFrameworkCore;
 
 namespace Masterplan.Host.Tests.Operations.KeyRings;

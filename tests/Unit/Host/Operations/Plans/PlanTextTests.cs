@@ -1,6 +1,6 @@
-using Masterplan.Activities.Lifecycle.Planning;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Plans;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Operations.Plans;
 
 namespace Masterplan.Host.Tests.Operations.Plans;

@@ -1,9 +1,9 @@
-using Masterplan.Activities.Etcd;
-using Masterplan.Activities.Etcd.Backups;
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.ControlPlane.Etcd;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Nodes;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale;
 using Masterplan.Operations.Setup;
 

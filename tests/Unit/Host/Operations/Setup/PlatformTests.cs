@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Host.Commands;
 using Masterplan.Operations.Setup;
 

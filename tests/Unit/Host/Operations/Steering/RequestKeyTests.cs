@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Activities.Http;

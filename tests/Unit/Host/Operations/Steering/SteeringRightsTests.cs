@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Host.Tests.Operations.Access;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Approvals;

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Prerequisites;
-using Masterplan.Activities.Scopes;
+using Masterplan.Activities.Safeguards.Prerequisites;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Operations.Workflows;
 using Masterplan.Tests.Support;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Lifecycle;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Clusters.Bootstrap;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;

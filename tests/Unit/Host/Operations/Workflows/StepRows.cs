@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Host.Tests.Server.Api;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;

@@ -1,7 +1,8 @@
 using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Safeguards.Reservations;
 using Masterplan.Host.Tests.Operations.Runs.Webhooks;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Operations.Access;

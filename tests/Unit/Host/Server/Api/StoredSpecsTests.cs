@@ -1,8 +1,8 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Pki;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Certificates.Keys;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Monitoring.Status;

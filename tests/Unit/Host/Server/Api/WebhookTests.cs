@@ -2,7 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Operations.Access;
 using Masterplan.Runtime.Json;

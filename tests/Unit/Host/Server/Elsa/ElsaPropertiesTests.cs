@@ -44,7 +44,7 @@ public sealed class ElsaPropertiesTests
 
     /// <summary>The module is compiled only where Elsa's packages are, so its source is read.</summary>
     private static IEnumerable<string> OfModule() =>
-        from file in Directory.GetFiles(Repository.PathOf("src/Activities/Workflows/Composition/ElsaServer"))
+        from file in Directory.GetFiles(Repository.PathOf("src/Activities/Composition/ElsaServer"))
         from type in Regex.Matches(File.ReadAllText(file), @"class (\w+) : Elsa\..*?\n}", RegexOptions.Singleline)
         from input in Regex.Matches(type.Value, @"public Input<\S+ (\w+)")
         select $"Elsa.{type.Groups[1]}.{input.Groups[1]}";

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Host.Tests.Operations.Runs.Webhooks;
 using Masterplan.Host.Tests.Operations.Steering;
 using Masterplan.Host.Tests.Server.Api;

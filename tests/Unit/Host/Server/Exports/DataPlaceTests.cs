@@ -1,4 +1,4 @@
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Host.Tests.Server.Api;
 using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Store;

@@ -1,7 +1,7 @@
 using System.IO.Compression;
 using System.Security.Cryptography;
 using CsCheck;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Operations.Setup;
 using Masterplan.Server.Exports;
 using Masterplan.Tests.Support;

@@ -1,5 +1,5 @@
 using System.Text;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Server.Exports;
 
 namespace Masterplan.Host.Tests.Server.Exports;

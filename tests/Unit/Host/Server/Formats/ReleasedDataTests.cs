@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Host.Tests.Server.Exports;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Setup;

@@ -1,5 +1,6 @@
 using System.Net;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Safeguards.Reservations;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Operations.Access;
 using Masterplan.Runtime.Definitions;

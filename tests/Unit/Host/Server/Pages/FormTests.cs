@@ -1,6 +1,6 @@
 using System.Net;
-using Masterplan.Activities.Lifecycle.Planning;
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Plans;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Plans;

@@ -1,5 +1,5 @@
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Backups;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Backups;

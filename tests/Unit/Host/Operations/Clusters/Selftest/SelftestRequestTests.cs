@@ -1,6 +1,6 @@
-using Masterplan.Activities.Selftest;
-using Masterplan.Activities.Specs;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Cloud.Selftest;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Host.Commands;
 using Masterplan.Operations.Clusters.Bootstrap;
 using Masterplan.Operations.Clusters.Selftest;

@@ -1,4 +1,4 @@
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Operations.Monitoring.Doctor;
 
 namespace Masterplan.Host.Tests.Operations.Monitoring.Doctor;

@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Notifications;
+using Masterplan.Activities.Health.Notifications;
 using Masterplan.Host.Tests.Server.Api;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Operations.Access;

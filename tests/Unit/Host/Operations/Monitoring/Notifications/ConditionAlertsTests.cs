@@ -40,6 +40,6 @@ public sealed class ConditionAlertsTests
     [Fact]
     public void A_cluster_of_which_nothing_was_seen_is_not_healthy() => Well.Health.ShouldNotBe(HealthVerdict.Healthy);
 
-    private static IEnumerable<Activities.Notifications.Notice> Problems(ClusterStatus status) =>
+    private static IEnumerable<Activities.Health.Notifications.Notice> Problems(ClusterStatus status) =>
         ConditionAlerts.Of(status with { Conditions = [.. CareConditions.Of(status)] });
 }

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Health.Findings;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Health.Notifications;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Monitoring.Status;
 
 namespace Masterplan.Host.Tests.Operations.Monitoring.Status;

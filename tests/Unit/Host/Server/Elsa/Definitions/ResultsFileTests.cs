@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using CsCheck;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Clusters.Runbooks;
 using Masterplan.Operations.Setup;
 using Masterplan.Server.Elsa.Definitions.Files;

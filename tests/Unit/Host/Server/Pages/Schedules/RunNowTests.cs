@@ -1,5 +1,5 @@
 using System.Net;
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Host.Tests.Server.Api;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Operations.Access;

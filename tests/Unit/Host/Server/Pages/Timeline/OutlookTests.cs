@@ -1,4 +1,4 @@
-using Masterplan.Activities.Specs;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Operations.Schedules;
 using Masterplan.Server.Pages.Parts;
 using Masterplan.Server.Pages.Timeline;

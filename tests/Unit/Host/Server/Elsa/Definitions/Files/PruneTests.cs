@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using CsCheck;
-using Masterplan.Activities.Steps;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Definitions;

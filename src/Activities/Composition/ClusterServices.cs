@@ -1,30 +1,30 @@
 using System.Collections.Concurrent;
-using Masterplan.Activities.Approvals;
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Cloud;
-using Masterplan.Activities.Diagnosis;
-using Masterplan.Activities.Drains;
-using Masterplan.Activities.Drills;
-using Masterplan.Activities.Etcd;
-using Masterplan.Activities.Etcd.Backups;
-using Masterplan.Activities.Interlocks;
+using Masterplan.Activities.Backups.Drills;
+using Masterplan.Activities.Backups.Undeletion;
+using Masterplan.Activities.Certificates.Keys;
+using Masterplan.Activities.Cloud.Provisioning;
+using Masterplan.Activities.Clusters.Bootstrap;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Health.Diagnosis;
+using Masterplan.Activities.Health.Notifications;
+using Masterplan.Activities.Health.Repair;
 using Masterplan.Activities.Kubernetes;
-using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Lifecycle;
-using Masterplan.Activities.Lifecycle.Planning;
-using Masterplan.Activities.Lifecycle.Settings;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Artifacts;
+using Masterplan.Activities.Nodes.Connections;
+using Masterplan.Activities.Nodes.Drains;
+using Masterplan.Activities.Nodes.Reboots;
 using Masterplan.Activities.Nodes.Ssh;
 using Masterplan.Activities.Nodes.WireGuard;
-using Masterplan.Activities.Notifications;
-using Masterplan.Activities.Patches;
-using Masterplan.Activities.Pki;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Repair;
-using Masterplan.Activities.Scopes;
-using Masterplan.Activities.Steps;
-using Masterplan.Activities.Undeletion;
+using Masterplan.Activities.Safeguards.Approvals;
+using Masterplan.Activities.Safeguards.Cleanup;
+using Masterplan.Activities.Safeguards.Interlocks;
+using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Upgrades;
+using Masterplan.Activities.Upgrades.Patches;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale;
 using Masterplan.Exoscale.Http;
 using Microsoft.Extensions.DependencyInjection;
@@ -66,9 +66,9 @@ public static class ClusterServices
         .AddSingleton<RunCleanup>()
         .AddSingleton(provider => new UpgradeReview(provider))
         .AddSingleton<SettingsReview>()
-        .AddSingleton<IGate, Gates.Gate>()
+        .AddSingleton<IGate, Safeguards.Gates.Gate>()
         .AddSingleton<IInterlock>(new InterlockCheck(Interlock.Decide))
-        .AddSingleton<IPrerequisites, Prerequisites.Prerequisites>()
+        .AddSingleton<IPrerequisites, Safeguards.Prerequisites.Prerequisites>()
         .AddSingleton<IWaitDiagnosis, WaitDiagnosis>()
         .AddSingleton<HostKeys>()
         .AddSingleton(_ => new CertificateFactory(Surroundings.Current.Clock))

@@ -2,7 +2,7 @@ using Elsa.Workflows.Management.Mappers;
 using Elsa.Workflows.Management.Materializers;
 using Elsa.Workflows.Management.Models;
 using Elsa.Workflows.Runtime;
-using Masterplan.Activities.Frames;
+using Masterplan.Activities.Safeguards.Frames;
 
 namespace Masterplan.Activities.Composition.ElsaServer;
 
@@ -27,7 +27,7 @@ internal sealed class ShippedWorkflows(IActivitySerializer serializer, WorkflowD
     {
         var document = JsonNode.Parse(json)!;
         var types = document["root"]!["activities"]!.AsArray().Select(step => $"{step!["type"]}").ToList();
-        foreach (var frame in Safeguards.FramesOf(document.AsObject()))
+        foreach (var frame in SafeguardRules.FramesOf(document.AsObject()))
         {
             document["root"] = new JsonObject
             {

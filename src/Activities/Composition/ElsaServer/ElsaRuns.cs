@@ -4,10 +4,9 @@ using Elsa.Mediator.Contracts;
 using Elsa.Workflows.Management;
 using Elsa.Workflows.Management.Filters;
 using Elsa.Workflows.Runtime.Notifications;
-using Masterplan.Activities.Kubernetes.Drain;
-using Masterplan.Activities.Lifecycle;
-using Masterplan.Activities.Records;
-using Masterplan.Activities.Reservations;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Safeguards.Cleanup;
+using Masterplan.Activities.Safeguards.Reservations;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Activities.Composition.ElsaServer;

@@ -1,9 +1,9 @@
-using Masterplan.Activities.Records;
+using Masterplan.Activities.Clusters.Records;
 
-namespace Masterplan.Activities.Frames;
+namespace Masterplan.Activities.Safeguards.Frames;
 
 /// <summary>The safeguards of the shipped workflows. They follow a workflow's id, so no edit loses them.</summary>
-internal static class Safeguards
+internal static class SafeguardRules
 {
     private const string ForUpgrade = "the upgrade to {Version}";
 
@@ -83,7 +83,7 @@ internal static class Safeguards
             workflow = $"{(definition["customProperties"] as JsonObject)?["safeguardsOf"]}";
 
         if (Turns.ContainsKey(workflow))
-            yield return new Runbooks.NodeTurn { Id = "Turn", Around = workflow };
+            yield return new Safeguards.Frames.NodeTurn { Id = "Turn", Around = workflow };
         if (Operations.ContainsKey(workflow))
             yield return new OperationFrame { Id = "Operation", Around = workflow };
     }

@@ -1,9 +1,10 @@
 using System.Text.Json.Nodes;
+using Masterplan.Activities.Safeguards.Frames;
 using Masterplan.Tests.Support;
 
 namespace Masterplan.Activities.Tests.Safeguards.Frames;
 
-public sealed class SafeguardsTests
+public sealed class SafeguardRulesTests
 {
     private static IEnumerable<JsonObject> Shipped =>
         Repository.Workflows.Select(path => JsonNode.Parse(File.ReadAllText(path))!.AsObject());
@@ -27,8 +28,8 @@ public sealed class SafeguardsTests
     [Fact]
     public void A_copy_has_the_frames_of_its_original_and_an_original_cannot_lose_them()
     {
-        var framed = Shipped.Where(workflow => Activities.Frames.Safeguards.FramesOf(workflow).Any()).ToList();
-        framed.Count.ShouldBe(Activities.Frames.Safeguards.Turns.Keys.Union(Activities.Frames.Safeguards.Operations.Keys).Count());
+        var framed = Shipped.Where(workflow => SafeguardRules.FramesOf(workflow).Any()).ToList();
+        framed.Count.ShouldBe(SafeguardRules.Turns.Keys.Union(SafeguardRules.Operations.Keys).Count());
 
         foreach (var original in framed)
         {
@@ -43,5 +44,5 @@ public sealed class SafeguardsTests
     }
 
     private static List<string> FramesOf(JsonObject workflow) =>
-        [.. Activities.Frames.Safeguards.FramesOf(workflow).Select(frame => $"{frame.Id} {frame.Around}")];
+        [.. SafeguardRules.FramesOf(workflow).Select(frame => $"{frame.Id} {frame.Around}")];
 }
