@@ -16,7 +16,7 @@ using Masterplan.Exoscale.Zones;
 namespace Masterplan.Exoscale;
 
 /// <summary>Create one client per zone and key, and keep it: it holds the connection pool. It is safe for concurrent use.</summary>
-public sealed class ExoscaleApi(
+internal sealed class ExoscaleApi(
     ExoscaleOptions options, TimeProvider? clock = null, HttpMessageHandler? connection = null) : IExoscaleApi, IDisposable
 {
     private readonly ExoscaleRequests _requests = new(options.Validate(), clock ?? TimeProvider.System, connection ?? Connection(options));
@@ -64,7 +64,7 @@ public sealed class ExoscaleApi(
 /// a create, its reference is the new resource's id. Deletes and detaches succeed if the resource no longer exists. <c>GetAsync</c> fails
 /// if it does not exist, <c>FindAsync</c> returns null. Reads and deletes are retried after transient faults, other calls are not. Errors
 /// are <see cref="ExoscaleException"/>.</summary>
-public interface IExoscaleApi
+internal interface IExoscaleApi
 {
     ZoneApi Zones { get; }
 
@@ -93,9 +93,9 @@ public interface IExoscaleApi
     QuotaApi Quotas { get; }
 }
 
-public sealed record ResourceRef(Guid Id);
+internal sealed record ResourceRef(Guid Id);
 
-public enum Visibility
+internal enum Visibility
 {
     Unknown,
     Private,

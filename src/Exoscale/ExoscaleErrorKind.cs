@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Masterplan.Exoscale;
 
-public enum ExoscaleErrorKind
+internal enum ExoscaleErrorKind
 {
     Refused,
 
@@ -28,7 +28,7 @@ public enum ExoscaleErrorKind
 }
 
 /// <summary>Decide by <see cref="Kind"/> and the flags, never by the message: it quotes the API.</summary>
-public sealed class ExoscaleException(ExoscaleErrorKind kind, string message, Exception? inner = null) : Exception(message, inner)
+internal sealed class ExoscaleException(ExoscaleErrorKind kind, string message, Exception? inner = null) : Exception(message, inner)
 {
     public ExoscaleErrorKind Kind { get; } = kind;
 

@@ -2,7 +2,7 @@ using Masterplan.Exoscale.Http;
 
 namespace Masterplan.Exoscale;
 
-public sealed record ExoscaleOptions
+internal sealed record ExoscaleOptions
 {
     public string Zone { get; init; } = "";
 

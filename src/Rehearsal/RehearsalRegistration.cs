@@ -48,7 +48,7 @@ internal sealed class RehearsalRegistration(
 }
 
 /// <summary>Must register <see cref="Machines.IMachines"/>.</summary>
-public interface IRehearsalModule
+internal interface IRehearsalModule
 {
     void AddServices(IServiceCollection services);
 
@@ -56,7 +56,7 @@ public interface IRehearsalModule
 }
 
 /// <summary>In 127.88.block.0/24, .1 is the API, .2 to .9 are elastic IPs, and .10 to .254 are nodes and further elastic IPs.</summary>
-public sealed class RehearsalAddresses(int block, string network = "127.88")
+internal sealed class RehearsalAddresses(int block, string network = "127.88")
 {
     public const int Port = 8088;
     public const int FirstNode = 10;
@@ -75,7 +75,7 @@ public sealed class RehearsalAddresses(int block, string network = "127.88")
     public string Address(int last) => $"{network}.{block}.{last}";
 }
 
-public sealed record RehearsalOptions
+internal sealed record RehearsalOptions
 {
     public const double DefaultSpeed = 60;
 
@@ -102,7 +102,7 @@ public sealed record RehearsalOptions
     public string Folder => Path.Combine(DataFolder, "rehearsal");
 }
 
-public static class RehearsalServer
+internal static class RehearsalServer
 {
     private const int CannotServe = 1;
 
@@ -122,7 +122,7 @@ public static class RehearsalServer
     }
 }
 
-public sealed class SimulatedNodesModule : IRehearsalModule
+internal sealed class SimulatedNodesModule : IRehearsalModule
 {
     public void AddServices(IServiceCollection services) => services
         .AddSingleton(provider => new SimulatedNodes(

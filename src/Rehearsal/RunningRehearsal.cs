@@ -16,7 +16,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Masterplan.Rehearsal;
 
-public sealed class RunningRehearsal : IAsyncDisposable
+internal sealed class RunningRehearsal : IAsyncDisposable
 {
     private readonly WebApplication _app;
     private readonly FileStream _claim;

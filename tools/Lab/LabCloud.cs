@@ -93,7 +93,7 @@ public sealed class LabCloud : IAsyncDisposable
             : Path.Combine(AppContext.BaseDirectory, "masterplan");
 
     /// <summary>A client of its API.</summary>
-    public ExoscaleApi OpenApi() =>
+    internal ExoscaleApi OpenApi() =>
         new(new ExoscaleOptions
         {
             Zone = "ch-gva-2",
@@ -113,7 +113,7 @@ public sealed class LabCloud : IAsyncDisposable
     internal IReadOnlyList<LinuxNode> Nodes => machines.Nodes;
 
     /// <summary>A spec with what only this cloud can say, as a file.</summary>
-    public async Task<string> SpecAsync(ClusterSpec spec)
+    internal async Task<string> SpecAsync(ClusterSpec spec)
     {
         var path = Path.Combine(folder, "spec.yaml");
         var here = Commands.LabSpec.Of(spec, isReal, new() { Mirror = Mirror.Address, Checksums = mirror.Checksums }) with

@@ -9,7 +9,7 @@ using Microsoft.AspNetCore.DataProtection;
 namespace Masterplan.Activities.Backups;
 
 // The manifest is written last and removed first, so a backup with a manifest is complete.
-public sealed class BackupCopies(
+internal sealed class BackupCopies(
     IDbContextFactory<ClusterDatabase> databases,
     ISecretStore secrets,
     EtcdBackups backups,

@@ -5,7 +5,7 @@ using Amazon.S3.Model;
 namespace Masterplan.Activities.Backups;
 
 // Requests that a server may lack, and that a key's policy or a lock may refuse.
-public sealed partial class Bucket
+internal sealed partial class Bucket
 {
     /// <summary>Bytes. Masterplan's own objects are far smaller.</summary>
     private const int LargestObject = 64 << 20;

@@ -11,7 +11,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Activities.Backups;
 
-public sealed partial class Bucket : IDisposable
+internal sealed partial class Bucket : IDisposable
 {
     private readonly BucketAddress _address;
     private readonly BucketKey _key;
@@ -215,7 +215,7 @@ public sealed partial class Bucket : IDisposable
     };
 }
 
-public sealed record BucketAddress(Uri Endpoint, string Name, bool IsRehearsal = false)
+internal sealed record BucketAddress(Uri Endpoint, string Name, bool IsRehearsal = false)
 {
     private static readonly Regex RegionPattern =
         new(@"^(sos-(?<region>[a-z0-9-]+)\.exo\.io|s3\.(?<region>[a-z0-9-]+)\.amazonaws\.com)\z");
@@ -261,7 +261,7 @@ public sealed record BucketAddress(Uri Endpoint, string Name, bool IsRehearsal =
     public override string ToString() => $"{Endpoint}{Name}/{Folder}".TrimEnd('/');
 }
 
-public sealed class BucketException(string message, bool isTransient, Exception? inner = null)
+internal sealed class BucketException(string message, bool isTransient, Exception? inner = null)
     : MasterplanException(message, isTransient, inner, exitCode: 4)
 {
     private protected override Cause UsualCause => new Cause.BucketFails();

@@ -9,7 +9,7 @@ using Masterplan.Activities.Workflows.Steps;
 namespace Masterplan.Activities.Backups;
 
 /// <summary>Snapshots contain users' data, so they are in the secret store, compressed and in small parts.</summary>
-public sealed class EtcdBackups(IDbContextFactory<ClusterDatabase> databases, ISecretStore secrets, TimeProvider clock)
+internal sealed class EtcdBackups(IDbContextFactory<ClusterDatabase> databases, ISecretStore secrets, TimeProvider clock)
 {
     /// <summary>The newest backup that was not taken by a restore.</summary>
     public const string Latest = "latest";
@@ -248,7 +248,7 @@ public sealed class EtcdBackups(IDbContextFactory<ClusterDatabase> databases, IS
         $"{FolderOf(cluster, id)}/{etcd.Id}/{part:d6}";
 }
 
-public sealed record EtcdBackup(
+internal sealed record EtcdBackup(
     string Cluster,
     string Id,
     string Run,
@@ -280,7 +280,7 @@ public sealed record EtcdBackup(
 }
 
 /// <summary>Size is in bytes.</summary>
-public sealed record EtcdSnapshot(string Etcd, string Master, long Revision, long Keys, long Size, string Sha256)
+internal sealed record EtcdSnapshot(string Etcd, string Master, long Revision, long Keys, long Size, string Sha256)
 {
     /// <summary>A copy of etcd's database file lacks the checksum that etcd appends to a snapshot.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

@@ -14,7 +14,7 @@ public sealed class FindDueBackups : FindClusters
 
     private protected override bool NeedsLock => false;
 
-    protected override async Task<bool> IsDueAsync(
+    private protected override async Task<bool> IsDueAsync(
         ActivityExecutionContext context, ClusterPlan plan, DateTimeOffset now, CancellationToken cancellationToken)
     {
         var backups = await context.GetRequiredService<EtcdBackups>().ListAsync(plan.Name, cancellationToken);

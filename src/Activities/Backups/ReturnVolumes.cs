@@ -17,7 +17,7 @@ public sealed class ReturnVolumes : CloudActivity, IPreviewed
 {
     private const string Attachments = "/apis/storage.k8s.io/v1/volumeattachments";
 
-    protected override async Task<CloudStep> NextAsync(ClusterScope scope)
+    private protected override async Task<CloudStep> NextAsync(ClusterScope scope)
     {
         if (!scope.Plan.Spec.AddOns.Volumes)
             return CloudStep.Settled;

@@ -4,7 +4,7 @@ namespace Masterplan.Activities.Backups;
 /// <param name="Claim">NAMESPACE/NAME, or * if the claims could not be read.</param>
 /// <param name="Snapshot">Exoscale's id. Null if the backup lacks the volume.</param>
 /// <param name="Problem">Null while the snapshot is being taken, and after a success.</param>
-public sealed record SavedVolume(string Claim, Guid? Snapshot = null, string? Problem = null)
+internal sealed record SavedVolume(string Claim, Guid? Snapshot = null, string? Problem = null)
 {
     internal const string All = "*";
 

@@ -21,7 +21,7 @@ public sealed class FindEndingCertificates : FindClusters
 
     private protected override string Workflow => WorkflowIds.Renewal;
 
-    protected override Task<bool> IsDueAsync(
+    private protected override Task<bool> IsDueAsync(
         ActivityExecutionContext context, ClusterPlan plan, DateTimeOffset now, CancellationToken cancellationToken)
     {
         var shortest = context.GetRequiredService<CertificateInventory>().Shortest(plan);

@@ -14,7 +14,7 @@ public abstract class CloudActivity : ClusterActivity, IOnlyChanges
 {
     private const string OperationsProperty = "Operations";
 
-    protected abstract Task<CloudStep> NextAsync(ClusterScope scope);
+    private protected abstract Task<CloudStep> NextAsync(ClusterScope scope);
 
     protected override Task<Progress> AttemptAsync(ClusterScope scope) => ConvergeAsync(scope, () => NextAsync(scope));
 
@@ -105,7 +105,7 @@ public abstract class CloudActivity : ClusterActivity, IOnlyChanges
 /// <summary>A <see cref="CloudActivity"/> for one node.</summary>
 public abstract class CloudNodeActivity : NodeActivity, IOnlyChanges
 {
-    protected abstract Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node);
+    private protected abstract Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node);
 
     protected override Task<Progress> AttemptAsync(ClusterScope scope, string name) =>
         CloudActivity.ConvergeAsync(scope, () => NextAsync(scope, scope.Plan.Node(name)));

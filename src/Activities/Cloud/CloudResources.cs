@@ -175,7 +175,7 @@ internal static class CloudResources
     }
 }
 
-public static class Labels
+internal static class Labels
 {
     public const string Cluster = "masterplan.cluster";
     public const string Role = "masterplan.role";

@@ -7,7 +7,7 @@ using Masterplan.Exoscale.Operations;
 namespace Masterplan.Activities.Cloud;
 
 /// <summary>The result of one look at the cloud: operations that were ordered, something to wait for, or nothing left to do.</summary>
-public sealed record CloudStep(IReadOnlyList<(Operation Operation, string What)> Changes, string Awaited = "")
+internal sealed record CloudStep(IReadOnlyList<(Operation Operation, string What)> Changes, string Awaited = "")
 {
     // Instances that fail to start are replaced a few times. After more orders, the cloud probably does not list what it created.
     private const int MostOrders = 5;

@@ -8,7 +8,7 @@ namespace Masterplan.Activities.Cloud;
 
 /// <summary>The volume driver names volumes and snapshots after the cluster and the claim's or snapshot's uid, and gives them no
 /// labels.</summary>
-public static class ClusterVolumes
+internal static class ClusterVolumes
 {
     public static async Task<IReadOnlyList<ClusterVolume>> ListAsync(
         IExoscaleApi cloud, ClusterPlan plan, CancellationToken cancellationToken) =>
@@ -62,7 +62,7 @@ public static class ClusterVolumes
 }
 
 /// <summary>Size is in GiB. A snapshot has the size of its volume, or 0 if that is unknown.</summary>
-public sealed record ClusterVolume(string Kind, Guid Id, string Name, long Size)
+internal sealed record ClusterVolume(string Kind, Guid Id, string Name, long Size)
 {
     internal Loss Deletion => new(LossKind.Volume, $"{Id}", $"The {this} is deleted with its data.");
 

@@ -12,7 +12,7 @@ public sealed class CreateAntiAffinityGroup : CloudActivity, IPreviewed
     [Input(DisplayName = "Group", Description = "The name of one of the plan's anti-affinity groups.")]
     public Input<string> Group { get; set; } = default!;
 
-    protected override Task<CloudStep> NextAsync(ClusterScope scope) => AdvanceAsync(scope, scope.Context.Get(Group) ?? "");
+    private protected override Task<CloudStep> NextAsync(ClusterScope scope) => AdvanceAsync(scope, scope.Context.Get(Group) ?? "");
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 

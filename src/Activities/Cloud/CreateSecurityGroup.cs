@@ -12,7 +12,7 @@ public sealed class CreateSecurityGroup : CloudActivity, IPreviewed
         Options = new[] { "master", "worker" })]
     public Input<string> Role { get; set; } = default!;
 
-    protected override Task<CloudStep> NextAsync(ClusterScope scope)
+    private protected override Task<CloudStep> NextAsync(ClusterScope scope)
     {
         var group = SecurityGroupLookup.Planned(scope.Plan, scope.Context.Get(Role));
         return AdvanceAsync(scope, group);

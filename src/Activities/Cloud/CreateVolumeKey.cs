@@ -16,7 +16,7 @@ public sealed class CreateVolumeKey : CloudActivity, IPreviewed
     [Input(DisplayName = "Only existing", Description = "Renews an existing key, but creates none.", DefaultValue = false)]
     public Input<bool> OnlyExisting { get; set; } = new(false);
 
-    protected override async Task<CloudStep> NextAsync(ClusterScope scope) =>
+    private protected override async Task<CloudStep> NextAsync(ClusterScope scope) =>
         scope.Context.Get(OnlyExisting) && scope.Secrets.FindVolumeKey(scope.Cluster) is null
             ? CloudStep.Settled
             : await AdvanceAsync(scope, scope.Context.Get(MaximumAge));

@@ -12,7 +12,7 @@ namespace Masterplan.Activities.Cloud;
     DisplayName = "Ensure OS template")]
 public sealed class EnsureTemplate : CloudActivity, IPreviewed
 {
-    protected override Task<CloudStep> NextAsync(ClusterScope scope) => AdvanceAsync(scope);
+    private protected override Task<CloudStep> NextAsync(ClusterScope scope) => AdvanceAsync(scope);
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 

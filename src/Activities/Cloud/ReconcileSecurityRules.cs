@@ -17,7 +17,7 @@ public sealed class ReconcileSecurityRules : CloudActivity, IPreviewed
         Options = new[] { "master", "worker" })]
     public Input<string> Role { get; set; } = default!;
 
-    protected override async Task<CloudStep> NextAsync(ClusterScope scope)
+    private protected override async Task<CloudStep> NextAsync(ClusterScope scope)
     {
         var planned = SecurityGroupLookup.Planned(scope.Plan, scope.Context.Get(Role));
 
@@ -125,7 +125,7 @@ internal static class SecurityGroupLookup
             Verbs.Remove, Subjects.SecurityRule, SecurityRules.NameOf(found.Rule), detail: found.Group.Name));
 }
 
-public static class SecurityRules
+internal static class SecurityRules
 {
     public const string OfServices = "Service ";
 

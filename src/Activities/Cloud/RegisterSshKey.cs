@@ -7,7 +7,7 @@ namespace Masterplan.Activities.Cloud;
 [Activity("Masterplan", "Cloud", "Registers the cluster's public SSH key with the cloud.", DisplayName = "Register SSH key")]
 public sealed class RegisterSshKey : CloudActivity, IPreviewed
 {
-    protected override Task<CloudStep> NextAsync(ClusterScope scope) => AdvanceAsync(scope);
+    private protected override Task<CloudStep> NextAsync(ClusterScope scope) => AdvanceAsync(scope);
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 

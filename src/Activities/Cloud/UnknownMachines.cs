@@ -5,7 +5,7 @@ using Masterplan.Exoscale.Instances;
 namespace Masterplan.Activities.Cloud;
 
 /// <summary>After the restore of an older database, the ledger may lack machines that have the cluster's label.</summary>
-public static class UnknownMachines
+internal static class UnknownMachines
 {
     public static IReadOnlyList<string> Of(ClusterPlan plan, IEnumerable<LedgerEntry> held, IEnumerable<Instance> instances)
     {

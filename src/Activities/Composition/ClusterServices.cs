@@ -32,7 +32,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Masterplan.Activities.Composition;
 
 /// <summary>The host adds the tables of <see cref="ClusterDatabase"/>, a clock and <see cref="IClusterRuns"/>.</summary>
-public static class ClusterServices
+internal static class ClusterServices
 {
     public static IServiceCollection AddClusters(this IServiceCollection services) => services
         .AddSingleton<RecordWriter>()

@@ -56,7 +56,7 @@ public sealed class CheckHealth : ClusterActivity, ISucceedsInPreview, IGivesVer
     private protected override bool HasDeadline => false;
 
     /// <summary>Deletes the Jobs that the checks of a cancelled workflow instance have left in a cluster.</summary>
-    public static Task DeleteJobsAsync(KubernetesApi api, string instance, CancellationToken cancellationToken) =>
+    internal static Task DeleteJobsAsync(KubernetesApi api, string instance, CancellationToken cancellationToken) =>
         JobChecks.DeleteAsync(api, instance, cancellationToken);
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)

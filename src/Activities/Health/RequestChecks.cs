@@ -8,7 +8,7 @@ using Masterplan.Activities.Workflows.Scopes;
 namespace Masterplan.Activities.Health;
 
 /// <summary>Sends the requests of health checks to the addresses that the host allows. It follows no redirect.</summary>
-public interface IHealthRequests
+internal interface IHealthRequests
 {
     /// <summary>Returns after the headers. Throws <see cref="HttpRequestException"/> for a refused address too.</summary>
     Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken);

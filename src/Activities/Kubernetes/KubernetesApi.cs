@@ -8,7 +8,7 @@ using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Kubernetes;
 
-public sealed class KubernetesApi(string server, HttpClient http) : IDisposable
+internal sealed class KubernetesApi(string server, HttpClient http) : IDisposable
 {
     public const string FieldManager = "masterplan";
 
@@ -384,7 +384,7 @@ public sealed class KubernetesApi(string server, HttpClient http) : IDisposable
     }
 }
 
-public sealed class KubernetesException(string message, bool isTransient, Exception? inner = null)
+internal sealed class KubernetesException(string message, bool isTransient, Exception? inner = null)
     : MasterplanException(message, isTransient, inner, exitCode: 7)
 {
     /// <summary>The API server's own refusal.</summary>

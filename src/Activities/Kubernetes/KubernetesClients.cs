@@ -11,7 +11,7 @@ using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Kubernetes;
 
-public sealed class KubernetesClients(ClusterSecrets secrets) : IKubernetesClients, IDisposable
+internal sealed class KubernetesClients(ClusterSecrets secrets) : IKubernetesClients, IDisposable
 {
     private readonly ConcurrentDictionary<string, Lazy<KubernetesApi>> _clients = new(StringComparer.Ordinal);
     private readonly Tempo _tempo = new();
@@ -86,7 +86,7 @@ internal sealed class EmptyNameGuard(HttpMessageHandler connection) : Delegating
     }
 }
 
-public interface IKubernetesClients
+internal interface IKubernetesClients
 {
     /// <summary>The client is super-admin, the only identity that works before any RBAC object exists.</summary>
     KubernetesApi At(string cluster, string address, int port);
@@ -104,7 +104,7 @@ public interface IKubernetesClients
     }
 }
 
-public static class ClusterScopeExtensions
+internal static class ClusterScopeExtensions
 {
     public static async Task<KubernetesApi> ApiServerAsync(this ClusterScope scope, string master) =>
         scope.Service<IKubernetesClients>()

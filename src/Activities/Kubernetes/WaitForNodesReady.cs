@@ -61,7 +61,7 @@ public sealed class WaitForNodesReady : ClusterActivity, IUnplanned
     }
 }
 
-public static class NodeFacts
+internal static class NodeFacts
 {
     public static bool IsReady(this V1Node node) => Ready(node)?.Status == "True";
 

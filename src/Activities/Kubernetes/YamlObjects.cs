@@ -3,7 +3,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Masterplan.Activities.Kubernetes;
 
-public static class YamlObjects
+internal static class YamlObjects
 {
     public static IReadOnlyList<JsonObject> Parse(string yaml)
     {
@@ -35,7 +35,7 @@ public static class YamlObjects
     };
 }
 
-public static class ObjectPath
+internal static class ObjectPath
 {
     public static string Of(JsonObject manifest)
     {
@@ -55,7 +55,7 @@ public static class ObjectPath
 }
 
 /// <summary>Fields that only the live object has belong to the server or to others.</summary>
-public static class ObjectDrift
+internal static class ObjectDrift
 {
     public static bool IsAsDesired(JsonNode? desired, JsonNode? live) => (desired, live) switch
     {

@@ -8,7 +8,7 @@ using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Nodes;
 
-public static class ClusterScopeExtensions
+internal static class ClusterScopeExtensions
 {
     /// <summary>Part of the message for a node of the spec that has no machine. No retry helps then.</summary>
     internal static async Task<NodeConfiguration> ConfigurationAsync(

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace Masterplan.Activities.Nodes;
 
 /// <summary>Picks the lines of a node's log that explain a failure. They are stored in the journal, so secrets are removed.</summary>
-public static class ErrorLines
+internal static class ErrorLines
 {
     /// <summary>In a step's message, the lines of each log follow these words.</summary>
     public const string Heading = "Last errors of ";

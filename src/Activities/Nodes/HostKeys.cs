@@ -4,7 +4,7 @@ using Masterplan.Activities.Nodes.Connections;
 
 namespace Masterplan.Activities.Nodes;
 
-public sealed class HostKeys(ClusterRegistry registry)
+internal sealed class HostKeys(ClusterRegistry registry)
 {
     private readonly ConcurrentDictionary<string, string> _seen = new(StringComparer.Ordinal);
 

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Masterplan.Activities.Nodes;
 
-public sealed record ListeningPort(int Port, string Holder)
+internal sealed record ListeningPort(int Port, string Holder)
 {
     private static readonly Regex FirstUser = new("""^users:\(\("(?<name>.*?)",pid=(?<pid>\d+)""");
 

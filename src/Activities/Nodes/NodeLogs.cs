@@ -6,9 +6,9 @@ using Masterplan.Activities.Nodes.Files;
 namespace Masterplan.Activities.Nodes;
 
 /// <summary>The last lines of a unit's journal or a container's log. They may contain secrets.</summary>
-public sealed record NodeLog(string Name, string Text);
+internal sealed record NodeLog(string Name, string Text);
 
-public static class NodeLogs
+internal static class NodeLogs
 {
     /// <summary>The running container, and the one before it, which may have crashed.</summary>
     private const int ContainersOfPod = 2;

@@ -90,7 +90,7 @@ internal static class NodeSystem
     }
 }
 
-public sealed record NodeChanges(IReadOnlyList<NodeFile> Files, IReadOnlyList<NodeUnit> Units, IReadOnlyList<StaticPod> StaticPods)
+internal sealed record NodeChanges(IReadOnlyList<NodeFile> Files, IReadOnlyList<NodeUnit> Units, IReadOnlyList<StaticPod> StaticPods)
 {
     public IReadOnlyList<NodeFile> Certificates => [.. Files.Where(file => file.Path.Contains("/pki/", StringComparison.Ordinal))];
 

@@ -22,7 +22,7 @@ public sealed class ReportRejection : ClusterActivity, IUnplanned
     }
 }
 
-public sealed class UpgradeRejectedException(string message) : MasterplanException(message, isTransient: false, exitCode: 14)
+internal sealed class UpgradeRejectedException(string message) : MasterplanException(message, isTransient: false, exitCode: 14)
 {
     private protected override Cause UsualCause => new Cause.UpgradeRejected();
 }

@@ -5,7 +5,7 @@ using Masterplan.Activities.Workflows.Steps;
 namespace Masterplan.Activities.Upgrades;
 
 /// <summary>The way from a cluster's newest programs to an older version.</summary>
-public sealed record Rollback(KubernetesVersion Newest, KubernetesVersion Target)
+internal sealed record Rollback(KubernetesVersion Newest, KubernetesVersion Target)
 {
     /// <summary>Whether an API server of a newer minor version may have stored what the older one cannot read.</summary>
     public bool NeedsProof { get; init; }

@@ -14,7 +14,7 @@ namespace Masterplan.Activities.Upgrades;
 /// Checks the nodes' settings against the programs of an upgrade.
 /// The first master downloads those that have settings.
 /// </summary>
-public sealed class SettingsReview(
+internal sealed class SettingsReview(
     ResourceLedger ledger, ClusterSecrets secrets, INodeConnector connector, ArtifactPins pins)
 {
     public async Task AddToAsync(

@@ -3,7 +3,7 @@ using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Upgrades;
 
-public static class SoakRules
+internal static class SoakRules
 {
     public static IEnumerable<ConfigurationFault> Check(ClusterRow cluster, UpgradeRecord? record, string version, string duration)
     {

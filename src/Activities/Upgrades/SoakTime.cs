@@ -3,7 +3,7 @@ using Masterplan.Runtime.Json;
 namespace Masterplan.Activities.Upgrades;
 
 /// <summary>The duration of a soak, as 2d or 1h30m.</summary>
-public static class SoakTime
+internal static class SoakTime
 {
     public static readonly TimeSpan Longest = TimeSpan.FromDays(30);
 

@@ -4,7 +4,7 @@ using Masterplan.Activities.Kubernetes.Admission;
 
 namespace Masterplan.Activities.Upgrades;
 
-public static class UpgradeFindings
+internal static class UpgradeFindings
 {
     private static readonly Regex RequestedApi =
         new(@"^apiserver_requested_deprecated_apis\{([^}]*)\} [1-9]", RegexOptions.Multiline);

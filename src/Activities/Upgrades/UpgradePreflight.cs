@@ -65,7 +65,7 @@ public sealed class UpgradePreflight : ClusterActivity, IPreviewed, ISafeguard
 }
 
 /// <summary>Follows the version skew policy of Kubernetes.</summary>
-public static class UpgradeRules
+internal static class UpgradeRules
 {
     public static IEnumerable<ConfigurationFault> Check(
         KubernetesVersion current, string target, IReadOnlyDictionary<string, KubernetesVersion> kubelets)

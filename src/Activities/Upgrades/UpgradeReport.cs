@@ -9,7 +9,7 @@ using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Upgrades;
 
-public sealed class UpgradeReport
+internal sealed class UpgradeReport
 {
     /// <summary>The upgrade fails at once.</summary>
     public List<ConfigurationFault> VersionFaults { get; } = [];

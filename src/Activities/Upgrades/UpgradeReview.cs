@@ -14,7 +14,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Masterplan.Activities.Upgrades;
 
 /// <summary>Reports on a snapshot and the drains before an upgrade, for the run and for `upgrade --check`.</summary>
-public sealed class UpgradeReview
+internal sealed class UpgradeReview
 {
     private const SnapshotParts Parts = SnapshotParts.Nodes | SnapshotParts.Machines | SnapshotParts.Etcd;
 

@@ -3,7 +3,7 @@ using Masterplan.Exoscale.Operations;
 
 namespace Masterplan.Exoscale.AntiAffinityGroups;
 
-public sealed record AntiAffinityGroup
+internal sealed record AntiAffinityGroup
 {
     public Guid Id { get; init; }
 
@@ -15,7 +15,7 @@ public sealed record AntiAffinityGroup
 }
 
 /// <summary>The members of an anti-affinity group run on different hypervisors. Membership is fixed when an instance is created.</summary>
-public sealed class AntiAffinityGroupApi(ExoscaleRequests requests)
+internal sealed class AntiAffinityGroupApi(ExoscaleRequests requests)
 {
     public async Task<IReadOnlyList<AntiAffinityGroup>> ListAsync(CancellationToken cancellationToken = default) =>
         (await requests.GetAsync<Answer>("anti-affinity-group", cancellationToken)).AntiAffinityGroups;

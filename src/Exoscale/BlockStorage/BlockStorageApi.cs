@@ -3,7 +3,7 @@ using Masterplan.Exoscale.Operations;
 
 namespace Masterplan.Exoscale.BlockStorage;
 
-public sealed class BlockStorageApi(ExoscaleRequests requests)
+internal sealed class BlockStorageApi(ExoscaleRequests requests)
 {
     public async Task<IReadOnlyList<Volume>> ListAsync(CancellationToken cancellationToken = default) =>
         (await requests.GetAsync<Volumes>("block-storage", cancellationToken)).BlockStorageVolumes ?? [];
@@ -60,7 +60,7 @@ public sealed class BlockStorageApi(ExoscaleRequests requests)
 }
 
 /// <summary>The size is in GiB.</summary>
-public sealed record Volume(Guid Id = default, string Name = "", long Size = 0, VolumeState State = default, ResourceRef? Instance = null,
+internal sealed record Volume(Guid Id = default, string Name = "", long Size = 0, VolumeState State = default, ResourceRef? Instance = null,
     DateTimeOffset? CreatedAt = null)
 {
     /// <summary>The API omits an empty list.</summary>
@@ -70,7 +70,7 @@ public sealed record Volume(Guid Id = default, string Name = "", long Size = 0, 
     public IEnumerable<Guid> SnapshotIds => (BlockStorageSnapshots ?? []).Select(snapshot => snapshot.Id);
 }
 
-public enum VolumeState
+internal enum VolumeState
 {
     Unknown,
     Creating,
@@ -85,7 +85,7 @@ public enum VolumeState
 }
 
 /// <summary>The API may omit the volume's size, and names no unit for it.</summary>
-public sealed record VolumeSnapshot(Guid Id = default, string Name = "", long VolumeSize = 0, ResourceRef? BlockStorageVolume = null,
+internal sealed record VolumeSnapshot(Guid Id = default, string Name = "", long VolumeSize = 0, ResourceRef? BlockStorageVolume = null,
     DateTimeOffset? CreatedAt = null)
 {
     /// <summary>Only a snapshot in the state <c>created</c> can fill a volume.</summary>

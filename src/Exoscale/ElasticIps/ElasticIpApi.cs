@@ -3,7 +3,7 @@ using Masterplan.Exoscale.Operations;
 
 namespace Masterplan.Exoscale.ElasticIps;
 
-public sealed record ElasticIp
+internal sealed record ElasticIp
 {
     public Guid Id { get; init; }
 
@@ -19,7 +19,7 @@ public sealed record ElasticIp
 
 /// <summary>An elastic IP with a health check is managed: Exoscale forwards its traffic to the healthy instances that it is attached
 /// to.</summary>
-public sealed class ElasticIpApi(ExoscaleRequests requests)
+internal sealed class ElasticIpApi(ExoscaleRequests requests)
 {
     public async Task<IReadOnlyList<ElasticIp>> ListAsync(CancellationToken cancellationToken = default) =>
         (await requests.GetAsync<Answer>("elastic-ip", cancellationToken)).ElasticIps;
@@ -52,9 +52,9 @@ public sealed class ElasticIpApi(ExoscaleRequests requests)
     private sealed record Answer(IReadOnlyList<ElasticIp> ElasticIps);
 }
 
-public sealed record ElasticIpRef(Guid Id, string? Ip);
+internal sealed record ElasticIpRef(Guid Id, string? Ip);
 
-public sealed record NewElasticIp
+internal sealed record NewElasticIp
 {
     /// <summary><c>inet4</c> (default) or <c>inet6</c>.</summary>
     [JsonPropertyName("addressfamily")]
@@ -70,7 +70,7 @@ public sealed record NewElasticIp
 }
 
 /// <summary>All times are in seconds.</summary>
-public sealed record HealthCheck
+internal sealed record HealthCheck
 {
     public required HealthCheckMode Mode { get; init; }
 
@@ -97,7 +97,7 @@ public sealed record HealthCheck
     public bool? TlsSkipVerify { get; init; }
 }
 
-public enum HealthCheckMode
+internal enum HealthCheckMode
 {
     Unknown,
     Tcp,

@@ -5,7 +5,7 @@ using Masterplan.Exoscale.Operations;
 namespace Masterplan.Exoscale.Http;
 
 /// <summary>A request with its answer. Both may contain secrets. The status is null if no answer came.</summary>
-public sealed record ExoscaleCall(string Method, string Path, int? Status, string? Request, string Answer)
+internal sealed record ExoscaleCall(string Method, string Path, int? Status, string? Request, string Answer)
 {
     /// <summary>Why the client did not expect this answer. Null if it did.</summary>
     public string? Unexpected { get; init; }

@@ -8,7 +8,7 @@ using RestSharp;
 namespace Masterplan.Exoscale.Http;
 
 /// <summary>Paths are relative to the endpoint and already escaped.</summary>
-public sealed class ExoscaleRequests : IDisposable
+internal sealed class ExoscaleRequests : IDisposable
 {
     private readonly RestClient _client;
     private readonly Action<ExoscaleCall>? _observer;
@@ -169,7 +169,7 @@ public sealed class ExoscaleRequests : IDisposable
 }
 
 /// <summary>Unknown members are ignored.</summary>
-public static class ExoscaleJson
+internal static class ExoscaleJson
 {
     public static JsonSerializerOptions Options { get; } = new()
     {

@@ -5,7 +5,7 @@ namespace Masterplan.Exoscale.Http;
 
 /// <summary>Creates the Authorization header of EXO2-HMAC-SHA256 (community.exoscale.com, egoscale v3 <c>api.go</c>). It signs method and
 /// path as sent, the body, the values of signed query parameters, no headers, and the expiry in UNIX seconds.</summary>
-public static class RequestSignature
+internal static class RequestSignature
 {
     public const string Scheme = "EXO2-HMAC-SHA256";
 

@@ -3,7 +3,7 @@ using Masterplan.Exoscale.Operations;
 
 namespace Masterplan.Exoscale.Iam;
 
-public sealed class IamApi(ExoscaleRequests requests)
+internal sealed class IamApi(ExoscaleRequests requests)
 {
     public async Task<IReadOnlyList<IamRole>> ListRolesAsync(CancellationToken cancellationToken = default) =>
         (await requests.GetAsync<Roles>("iam-role", cancellationToken)).IamRoles ?? [];
@@ -43,7 +43,7 @@ public sealed class IamApi(ExoscaleRequests requests)
     private sealed record Keys(IReadOnlyList<ApiKey>? ApiKeys);
 }
 
-public sealed record IamRole
+internal sealed record IamRole
 {
     public Guid Id { get; init; }
 
@@ -56,21 +56,21 @@ public sealed record IamRole
 }
 
 /// <summary>The name has at most 191 characters, the description 255.</summary>
-public sealed record NewIamRole(string Name, string Description, IamPolicy Policy, IReadOnlyDictionary<string, string> Labels);
+internal sealed record NewIamRole(string Name, string Description, IamPolicy Policy, IReadOnlyDictionary<string, string> Labels);
 
 /// <summary>Both strategies are <c>allow</c> or <c>deny</c>. Services are classes such as <c>compute</c>.</summary>
-public sealed record IamPolicy(string DefaultServiceStrategy, IReadOnlyDictionary<string, IamServicePolicy> Services);
+internal sealed record IamPolicy(string DefaultServiceStrategy, IReadOnlyDictionary<string, IamServicePolicy> Services);
 
 /// <summary>The type is <c>allow</c>, <c>deny</c> or <c>rules</c>. The first rule whose expression is true decides; without one, the call
 /// is refused.</summary>
-public sealed record IamServicePolicy(string Type, IReadOnlyList<IamRule> Rules);
+internal sealed record IamServicePolicy(string Type, IReadOnlyList<IamRule> Rules);
 
 /// <summary>The action is <c>allow</c> or <c>deny</c>, the expression is in CEL.</summary>
-public sealed record IamRule(string Action, string Expression);
+internal sealed record IamRule(string Action, string Expression);
 
-public sealed record ApiKey(string Key, string Name, Guid RoleId);
+internal sealed record ApiKey(string Key, string Name, Guid RoleId);
 
-public sealed record NewApiKey(string Key, string Secret)
+internal sealed record NewApiKey(string Key, string Secret)
 {
     public override string ToString() => $"the API key '{Key}'";
 }

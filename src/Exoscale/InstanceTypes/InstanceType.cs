@@ -2,7 +2,7 @@ using Masterplan.Exoscale.Http;
 
 namespace Masterplan.Exoscale.InstanceTypes;
 
-public sealed record InstanceType
+internal sealed record InstanceType
 {
     public Guid Id { get; init; }
 
@@ -26,7 +26,7 @@ public sealed record InstanceType
     public string Name => $"{Family}.{Size}";
 }
 
-public interface IInstanceTypeApi
+internal interface IInstanceTypeApi
 {
     Task<IReadOnlyList<InstanceType>> ListAsync(CancellationToken cancellationToken = default);
 }

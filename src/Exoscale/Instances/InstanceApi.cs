@@ -53,7 +53,7 @@ internal sealed class InstanceApi(ExoscaleRequests requests) : IInstanceApi
     private sealed record Answer(IReadOnlyList<Instance> Instances);
 }
 
-public interface IInstanceApi
+internal interface IInstanceApi
 {
     /// <summary>Lists omit anti-affinity groups, elastic IPs, disk size and user data. <see cref="GetAsync"/> returns them.</summary>
     Task<IReadOnlyList<Instance>> ListAsync(string? ipAddress = null, CancellationToken cancellationToken = default);
@@ -86,7 +86,7 @@ public interface IInstanceApi
 }
 
 /// <summary>Lists omit some members. They are empty or null there.</summary>
-public sealed record Instance
+internal sealed record Instance
 {
     /// <summary>Also the SMBIOS system UUID inside the machine.</summary>
     public Guid Id { get; init; }
@@ -132,7 +132,7 @@ public sealed record Instance
     public string? UserData { get; init; }
 }
 
-public enum InstanceState
+internal enum InstanceState
 {
     Unknown,
     Starting,
@@ -151,9 +151,9 @@ public enum InstanceState
 }
 
 /// <summary>User data is in base64. A running instance sees it only after a reset.</summary>
-public sealed record InstanceUpdate(string? Name = null, string? UserData = null, IReadOnlyDictionary<string, string>? Labels = null);
+internal sealed record InstanceUpdate(string? Name = null, string? UserData = null, IReadOnlyDictionary<string, string>? Labels = null);
 
-public sealed record NewInstance
+internal sealed record NewInstance
 {
     /// <summary>The longest base64 text that Exoscale's tools send: 24,573 bytes of user data.</summary>
     public const int MaxUserDataLength = 32764;

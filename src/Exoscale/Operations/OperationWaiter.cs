@@ -3,7 +3,7 @@ using Masterplan.Exoscale.Http;
 namespace Masterplan.Exoscale.Operations;
 
 /// <summary>Waits in memory until an operation has ended. Durable steps use bookmarks and <see cref="OperationPolling"/> instead.</summary>
-public sealed class OperationWaiter(IOperationApi operations, TimeProvider clock, double speed = 1)
+internal sealed class OperationWaiter(IOperationApi operations, TimeProvider clock, double speed = 1)
 {
     /// <summary><c>what</c> names the change in messages, such as <c>Creating instance 'prod-master-1'</c>. <c>atMost</c> is in the cloud's
     /// time. Cancelling ends the wait, not the operation.</summary>
@@ -37,12 +37,12 @@ public sealed class OperationWaiter(IOperationApi operations, TimeProvider clock
     }
 }
 
-public interface IOperationApi
+internal interface IOperationApi
 {
     Task<Operation> GetAsync(Guid id, CancellationToken cancellationToken = default);
 }
 
-public sealed record Operation
+internal sealed record Operation
 {
     private static readonly HashSet<string> PermanentReasons =
         ["incorrect", "forbidden", "not-found", "unsupported"];
@@ -94,7 +94,7 @@ internal sealed class OperationApi(ExoscaleRequests requests) : IOperationApi
 }
 
 /// <summary>The polling intervals of Exoscale's own tools (egoscale v3, python-exoscale).</summary>
-public static class OperationPolling
+internal static class OperationPolling
 {
     public const int MaxConsecutiveErrors = 5;
 
@@ -111,9 +111,9 @@ public static class OperationPolling
     }
 }
 
-public sealed record OperationReference(Guid Id, string? Link, string? Command);
+internal sealed record OperationReference(Guid Id, string? Link, string? Command);
 
-public enum OperationState
+internal enum OperationState
 {
     Unknown,
     Pending,

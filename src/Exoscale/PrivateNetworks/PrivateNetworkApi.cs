@@ -3,7 +3,7 @@ using Masterplan.Exoscale.Operations;
 
 namespace Masterplan.Exoscale.PrivateNetworks;
 
-public sealed record PrivateNetwork(Guid Id, string Name)
+internal sealed record PrivateNetwork(Guid Id, string Name)
 {
     /// <summary>The first address that its DHCP server assigns. Null if it has none.</summary>
     public string? StartIp { get; init; }
@@ -17,15 +17,15 @@ public sealed record PrivateNetwork(Guid Id, string Name)
     public string? AddressOf(Guid instanceId) => Leases.FirstOrDefault(lease => lease.InstanceId == instanceId)?.Ip;
 }
 
-public sealed record DhcpOptions
+internal sealed record DhcpOptions
 {
     public IReadOnlyList<string> Routers { get; init; } = [];
 }
 
-public sealed record DhcpLease(Guid InstanceId, string Ip);
+internal sealed record DhcpLease(Guid InstanceId, string Ip);
 
 /// <summary>Security groups do not apply inside a private network. Only the instances list their networks.</summary>
-public sealed class PrivateNetworkApi(ExoscaleRequests requests)
+internal sealed class PrivateNetworkApi(ExoscaleRequests requests)
 {
     /// <summary>Those of the client's zone.</summary>
     public async Task<IReadOnlyList<PrivateNetwork>> ListAsync(CancellationToken cancellationToken = default) =>

@@ -30,7 +30,7 @@ internal sealed class SecurityGroupApi(ExoscaleRequests requests) : ISecurityGro
     private sealed record Answer(IReadOnlyList<SecurityGroup> SecurityGroups);
 }
 
-public enum FlowDirection
+internal enum FlowDirection
 {
     Unknown,
     Ingress,
@@ -38,7 +38,7 @@ public enum FlowDirection
 }
 
 /// <summary>A group denies ingress except for its rules. It allows all egress until it has an egress rule.</summary>
-public interface ISecurityGroupApi
+internal interface ISecurityGroupApi
 {
     Task<IReadOnlyList<SecurityGroup>> ListAsync(CancellationToken cancellationToken = default);
 
@@ -58,7 +58,7 @@ public interface ISecurityGroupApi
 }
 
 /// <summary>Set exactly one of <see cref="Network"/> and <see cref="SecurityGroup"/>.</summary>
-public sealed record NewSecurityGroupRule
+internal sealed record NewSecurityGroupRule
 {
     public FlowDirection FlowDirection { get; init; } = FlowDirection.Ingress;
 
@@ -80,7 +80,7 @@ public sealed record NewSecurityGroupRule
     public IcmpDetails? Icmp { get; init; }
 }
 
-public enum RuleProtocol
+internal enum RuleProtocol
 {
     Unknown,
     Tcp,
@@ -94,7 +94,7 @@ public enum RuleProtocol
     All,
 }
 
-public sealed record SecurityGroup
+internal sealed record SecurityGroup
 {
     public Guid Id { get; init; }
 
@@ -106,13 +106,13 @@ public sealed record SecurityGroup
 }
 
 /// <summary>Refer to your own groups by id, to public ones by name and visibility.</summary>
-public sealed record SecurityGroupResource(Guid? Id = null, string? Name = null, Visibility? Visibility = null);
+internal sealed record SecurityGroupResource(Guid? Id = null, string? Name = null, Visibility? Visibility = null);
 
 /// <summary>Rules cannot be changed, only deleted and added.</summary>
-public sealed record SecurityGroupRule(
+internal sealed record SecurityGroupRule(
     Guid Id = default, string? Description = null, FlowDirection FlowDirection = default, RuleProtocol Protocol = default,
     int? StartPort = null, int? EndPort = null, string? Network = null, SecurityGroupResource? SecurityGroup = null,
     IcmpDetails? Icmp = null);
 
 /// <summary>-1 means any.</summary>
-public sealed record IcmpDetails(int? Type, int? Code);
+internal sealed record IcmpDetails(int? Type, int? Code);

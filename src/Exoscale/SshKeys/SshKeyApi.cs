@@ -3,7 +3,7 @@ using Masterplan.Exoscale.Operations;
 
 namespace Masterplan.Exoscale.SshKeys;
 
-public sealed class SshKeyApi(ExoscaleRequests requests)
+internal sealed class SshKeyApi(ExoscaleRequests requests)
 {
     public async Task<IReadOnlyList<SshKey>> ListAsync(CancellationToken cancellationToken = default) =>
         (await requests.GetAsync<Answer>("ssh-key", cancellationToken)).SshKeys;
@@ -24,6 +24,6 @@ public sealed class SshKeyApi(ExoscaleRequests requests)
 }
 
 /// <summary>The API does not return the public key.</summary>
-public sealed record SshKey(string Name, string? Fingerprint);
+internal sealed record SshKey(string Name, string? Fingerprint);
 
-public sealed record SshKeyRef(string Name);
+internal sealed record SshKeyRef(string Name);

@@ -4,14 +4,14 @@ using Masterplan.Exoscale.Operations;
 namespace Masterplan.Exoscale.Templates;
 
 /// <summary>Names are not unique. Public templates get new ids with each refresh. Private ones may have no default user.</summary>
-public sealed record Template(Guid Id = default, string Name = "", string? DefaultUser = null, DateTimeOffset? CreatedAt = null)
+internal sealed record Template(Guid Id = default, string Name = "", string? DefaultUser = null, DateTimeOffset? CreatedAt = null)
 {
     public string? Description { get; init; }
 }
 
 /// <summary>The URL must be a public QCOW2 image, uncompressed, with a virtual size of at least 10 GiB. The checksum is its MD5 in
 /// hexadecimal.</summary>
-public sealed record NewTemplate(string Name, string Url, string Checksum)
+internal sealed record NewTemplate(string Name, string Url, string Checksum)
 {
     public bool SshKeyEnabled { get; init; } = true;
 
@@ -28,7 +28,7 @@ public sealed record NewTemplate(string Name, string Url, string Checksum)
     public string? Description { get; init; }
 }
 
-public sealed class TemplateApi(ExoscaleRequests requests)
+internal sealed class TemplateApi(ExoscaleRequests requests)
 {
     public async Task<IReadOnlyList<Template>> ListAsync(
         Visibility visibility = Visibility.Public, string? family = null, CancellationToken cancellationToken = default)

@@ -3,9 +3,9 @@ using Masterplan.Exoscale.Http;
 namespace Masterplan.Exoscale.Zones;
 
 /// <summary>The endpoint includes <c>/v2</c>, without a trailing slash.</summary>
-public sealed record Zone(string Name = "", Uri? ApiEndpoint = null);
+internal sealed record Zone(string Name = "", Uri? ApiEndpoint = null);
 
-public sealed class ZoneApi(ExoscaleRequests requests)
+internal sealed class ZoneApi(ExoscaleRequests requests)
 {
     /// <summary>Needs no valid key, and omits the zones that only some organisations have.</summary>
     public async Task<IReadOnlyList<Zone>> ListAsync(CancellationToken cancellationToken = default) =>

@@ -3,7 +3,7 @@ using System.IO.Hashing;
 namespace Masterplan.Rehearsal.Faults;
 
 /// <summary>The same names and seed give the same faults for each subject, however calls interleave.</summary>
-public sealed class FaultPlan
+internal sealed class FaultPlan
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<(string Name, string Subject), (int Asked, int Struck)> _counts = [];
@@ -65,7 +65,7 @@ public sealed class FaultPlan
 }
 
 /// <summary>docs/reference/simulation.md describes each fault.</summary>
-public static class FaultNames
+internal static class FaultNames
 {
     public const string Api5xx = "api-5xx";
     public const string Api429 = "api-429";

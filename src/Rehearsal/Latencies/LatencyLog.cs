@@ -2,7 +2,7 @@ using Masterplan.Rehearsal.Cloud.State;
 
 namespace Masterplan.Rehearsal.Latencies;
 
-public sealed class LatencyLog : IDisposable
+internal sealed class LatencyLog : IDisposable
 {
     private readonly Lock _gate = new();
     private readonly List<Entry> _entries = [];
@@ -41,7 +41,7 @@ public sealed class LatencyLog : IDisposable
 }
 
 /// <summary>At speed 60, a simulated minute takes a second. Dates follow the wall clock; only waits are shorter.</summary>
-public sealed class Pace(double speed, TimeProvider clock)
+internal sealed class Pace(double speed, TimeProvider clock)
 {
     /// <summary>Timers cannot take longer, so longer waits never end.</summary>
     private static readonly TimeSpan Longest = TimeSpan.FromDays(40);

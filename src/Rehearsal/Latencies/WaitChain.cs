@@ -3,7 +3,7 @@ using Masterplan.Activities.Clusters.Specs;
 namespace Masterplan.Rehearsal.Latencies;
 
 /// <summary>The longest chain of waits that a run could not avoid. Parallel waits count once, by the longest.</summary>
-public static class WaitChain
+internal static class WaitChain
 {
     /// <summary>Needed before the first instance. Rules and attachments follow while nodes boot.</summary>
     private static readonly string[] Resources = ["register-template", "create-elastic-ip", "create-security-group",
@@ -94,7 +94,7 @@ public static class WaitChain
 }
 
 /// <summary>Operations of the cloud are recorded under their own commands.</summary>
-public static class LatencySteps
+internal static class LatencySteps
 {
     public const string Boot = "boot";
 

@@ -1,7 +1,7 @@
 namespace Masterplan.Rehearsal.Machines;
 
 /// <summary>Simulated nodes here, Linux systems in the lab. Calls may be repeated after a restart of the process.</summary>
-public interface IMachines
+internal interface IMachines
 {
     /// <summary>Restores running machines after a kill of the process, without a reboot.</summary>
     Task RestoreAsync(IReadOnlyCollection<Machine> running, CancellationToken cancellationToken);
@@ -30,7 +30,7 @@ public interface IMachines
 
 /// <summary>Id is also the SMBIOS system UUID. UserData is the decoded Ignition config. Without a public address, Address is a private
 /// one.</summary>
-public sealed record Machine(Guid Id, string Name, string Address, string UserData, int Cpus, long MemoryBytes, int DiskGib)
+internal sealed record Machine(Guid Id, string Name, string Address, string UserData, int Cpus, long MemoryBytes, int DiskGib)
 {
     public IReadOnlyList<string> PrivateAddresses { get; init; } = [];
 
@@ -40,14 +40,14 @@ public sealed record Machine(Guid Id, string Name, string Address, string UserDa
 }
 
 /// <summary>Without a firewall, security groups only limit the traffic through elastic IPs.</summary>
-public interface IFirewall
+internal interface IFirewall
 {
     /// <summary>All other traffic from outside the machine must be dropped. Called after each change; must return quickly.</summary>
     void Apply(IReadOnlyDictionary<Guid, MachineTraffic> machines);
 }
 
 /// <summary>A machine cannot reach the managed elastic IPs that it holds.</summary>
-public sealed record MachineTraffic(IReadOnlyList<AllowedTraffic> Allowed, IReadOnlyList<string> ElasticIps);
+internal sealed record MachineTraffic(IReadOnlyList<AllowedTraffic> Allowed, IReadOnlyList<string> ElasticIps);
 
 /// <summary>Sources are CIDRs. Ports are null if the protocol has none.</summary>
-public sealed record AllowedTraffic(string Protocol, int? StartPort, int? EndPort, IReadOnlyList<string> Sources);
+internal sealed record AllowedTraffic(string Protocol, int? StartPort, int? EndPort, IReadOnlyList<string> Sources);

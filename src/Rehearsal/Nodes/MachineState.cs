@@ -3,7 +3,7 @@ using Masterplan.Rehearsal.Cloud.State;
 namespace Masterplan.Rehearsal.Nodes;
 
 /// <summary>Survives a kill of the process.</summary>
-public sealed class MachineState
+internal sealed class MachineState
 {
     private const int MostLines = 100;
     private readonly Lock _gate = new();

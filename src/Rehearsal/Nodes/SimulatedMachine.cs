@@ -12,7 +12,7 @@ using Masterplan.Rehearsal.Nodes.Units;
 
 namespace Masterplan.Rehearsal.Nodes;
 
-public sealed class SimulatedMachine : IDisposable
+internal sealed class SimulatedMachine : IDisposable
 {
     private readonly Machine _machine;
     private readonly string _folder;

@@ -5,7 +5,7 @@ using Masterplan.Rehearsal.Nodes.Processes;
 
 namespace Masterplan.Rehearsal.Nodes;
 
-public sealed class World
+internal sealed class World
 {
     public World(string stateFolder, Pace pace, LatencyLog latencies, FaultPlan faults)
     {

@@ -4,13 +4,13 @@ using Masterplan.Rehearsal.Latencies;
 namespace Masterplan.Rehearsal.Processes;
 
 /// <summary>The body of <c>POST /rehearsal/faults</c>. Without a seed, the current one stays.</summary>
-public sealed record FaultSwitch(IReadOnlyList<string> Names, int? Seed = null);
+internal sealed record FaultSwitch(IReadOnlyList<string> Names, int? Seed = null);
 
 /// <summary>The answer of <c>GET /rehearsal/latencies?since=N</c>. Next is the index for the next request.</summary>
-public sealed record LatencyPage(IReadOnlyList<LatencyLog.Entry> Entries, int Next);
+internal sealed record LatencyPage(IReadOnlyList<LatencyLog.Entry> Entries, int Next);
 
 /// <summary>The content of <c>rehearsal.json</c>. StartedAt tells the process from a later one with the same id.</summary>
-public sealed record RehearsalDescription(
+internal sealed record RehearsalDescription(
     int Block,
     string Endpoint,
     string ApiKey,
@@ -30,7 +30,7 @@ public sealed record RehearsalDescription(
 }
 
 /// <summary>Unset values stay as in the last run.</summary>
-public sealed record RehearsalStart
+internal sealed record RehearsalStart
 {
     /// <summary>Simulated seconds per real second; 60 by default.</summary>
     public double? Speed { get; init; }
@@ -44,7 +44,7 @@ public sealed record RehearsalStart
 }
 
 /// <summary>The answer of <c>GET /rehearsal/status</c>.</summary>
-public sealed record RehearsalStatus(
+internal sealed record RehearsalStatus(
     string Endpoint,
     double Speed,
     IReadOnlyList<string> Faults,

@@ -7,7 +7,7 @@ using Masterplan.Rehearsal.Formats;
 namespace Masterplan.Rehearsal.Processes;
 
 /// <summary>Controls the rehearsal of a data folder. Its process outlives the program that starts it.</summary>
-public sealed class RehearsalProcess(string dataFolder, TimeProvider clock)
+internal sealed class RehearsalProcess(string dataFolder, TimeProvider clock)
 {
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(25);

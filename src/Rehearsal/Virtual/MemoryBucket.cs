@@ -5,7 +5,7 @@ namespace Masterplan.Rehearsal.Virtual;
 
 /// <summary>The part of S3 that copies of backups use. It has every bucket, and accepts every key.
 /// As a bucket with object lock does, it demands the checksum of each upload.</summary>
-public sealed class MemoryBucket
+internal sealed class MemoryBucket
 {
     private const int PageLength = 1000;
 
@@ -162,7 +162,7 @@ public sealed class MemoryBucket
 }
 
 [Flags]
-public enum BucketRights
+internal enum BucketRights
 {
     None = 0,
     Delete = 1,

@@ -6,7 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace Masterplan.Rehearsal.Virtual;
 
 /// <summary>Sends requests over a <see cref="MemoryNetwork"/>, with the certificates and checks of the handler that it replaces.</summary>
-public sealed class MemoryHandler(VirtualProcess process, HttpMessageHandler? replaced = null) : HttpMessageHandler
+internal sealed class MemoryHandler(VirtualProcess process, HttpMessageHandler? replaced = null) : HttpMessageHandler
 {
     private readonly SslClientAuthenticationOptions? _tls = (replaced as SocketsHttpHandler)?.SslOptions;
     private X509Certificate2? _trusted;

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Masterplan.Rehearsal.Virtual;
 
 /// <summary>HTTP between virtual processes. It opens no socket and resolves no name. An address is HOST:PORT, or a socket's path.</summary>
-public sealed class MemoryNetwork
+internal sealed class MemoryNetwork
 {
     /// <summary>Of each direction. A process can therefore be killed between a request's effect and its answer.</summary>
     internal static readonly TimeSpan Latency = TimeSpan.FromMilliseconds(2);
@@ -82,7 +82,7 @@ public sealed class MemoryNetwork
     internal void End(MemoryExchange exchange) => _open.Remove(exchange);
 }
 
-public sealed class MemoryListener : IDisposable
+internal sealed class MemoryListener : IDisposable
 {
     private readonly MemoryNetwork _network;
     private readonly Func<IFeatureCollection, Task> _serve;

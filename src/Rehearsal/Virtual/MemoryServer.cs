@@ -7,7 +7,7 @@ using Microsoft.Extensions.Hosting;
 namespace Masterplan.Rehearsal.Virtual;
 
 /// <summary>Takes the place of Kestrel in a virtual process. Signals to the real process do not stop it.</summary>
-public sealed class MemoryServer : IServer, IHostLifetime
+internal sealed class MemoryServer : IServer, IHostLifetime
 {
     private const string Socket = "http://unix:";
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(3);

@@ -5,7 +5,7 @@ using Masterplan.Exoscale.Operations;
 namespace Masterplan.Rehearsal.Virtual;
 
 /// <summary>Shares the account, and names its resources like the cluster's. Its calls are no part of Masterplan's IAM policy.</summary>
-public static class OtherTeam
+internal static class OtherTeam
 {
     public static async Task CreateResourcesAsync(ExoscaleApi api, TimeProvider clock, string cluster)
     {

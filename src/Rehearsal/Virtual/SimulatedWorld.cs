@@ -15,7 +15,7 @@ using Masterplan.Rehearsal.Processes;
 namespace Masterplan.Rehearsal.Virtual;
 
 /// <summary>The true state of a virtual rehearsal with one cluster. Nothing here asks Masterplan.</summary>
-public sealed class SimulatedWorld(RunningRehearsal rehearsal)
+internal sealed class SimulatedWorld(RunningRehearsal rehearsal)
 {
     private static readonly ConditionalWeakTable<byte[], StrongBox<DateTimeOffset>> Expiries = [];
     private readonly SimulatedNodes _nodes = rehearsal.Services.GetRequiredService<SimulatedNodes>();
@@ -169,7 +169,7 @@ public sealed class SimulatedWorld(RunningRehearsal rehearsal)
 }
 
 /// <summary>A machine at one instant.</summary>
-public sealed record NodeState(SimulatedMachine Machine)
+internal sealed record NodeState(SimulatedMachine Machine)
 {
     public Guid Id => Machine.Id;
 
@@ -212,7 +212,7 @@ public sealed record NodeState(SimulatedMachine Machine)
 }
 
 /// <summary>The content is all that the cloud stores about it.</summary>
-public sealed record CloudResource(string Kind, Guid Id, string Name, Lazy<string> Content)
+internal sealed record CloudResource(string Kind, Guid Id, string Name, Lazy<string> Content)
 {
     internal const string SecurityGroup = "security group";
 

@@ -4,7 +4,7 @@ namespace Masterplan.Rehearsal.Virtual;
 /// Drives the virtual clocks of a process whose thread pool has one thread. An empty queue then proves that nothing executes, also in
 /// libraries, and all work happens in a repeatable order. Code that blocks until other work of the pool has ended would never return.
 /// </summary>
-public static class SingleThread
+internal static class SingleThread
 {
     private static readonly Lock Gate = new();
     private static readonly Slice NextSlice = new();

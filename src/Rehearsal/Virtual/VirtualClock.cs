@@ -1,7 +1,7 @@
 namespace Masterplan.Rehearsal.Virtual;
 
 /// <summary>Stands still while anything executes, and then jumps to its next timer. It needs <see cref="SingleThread"/>.</summary>
-public sealed class VirtualClock : TimeProvider, IDisposable
+internal sealed class VirtualClock : TimeProvider, IDisposable
 {
     private readonly Lock _gate = new();
     private readonly SortedSet<Alarm> _alarms = new(Comparer<Alarm>.Create((one, other) => one.Place.CompareTo(other.Place)));

@@ -3,7 +3,7 @@ using Masterplan.Activities.Workflows.Steps;
 namespace Masterplan.Rehearsal.Virtual;
 
 /// <summary>A part of this process that lives on a virtual clock and a network in memory, and that can be killed.</summary>
-public sealed class VirtualProcess : Surroundings
+internal sealed class VirtualProcess : Surroundings
 {
     private readonly VirtualClock _clock;
     private readonly List<Action> _releases = [];

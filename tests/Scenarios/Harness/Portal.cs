@@ -11,9 +11,9 @@ namespace Masterplan.Rehearsals.Harness;
 /// <summary>What a person does in Exoscale's portal. Each call returns when its operation is finished, and the node has booted.</summary>
 public sealed class Portal(Stage stage) : IDisposable
 {
-    public ExoscaleApi Cloud { get; } = stage.Cloud();
+    internal ExoscaleApi Cloud { get; } = stage.Cloud();
 
-    public async Task<Instance> InstanceAsync(string name) =>
+    internal async Task<Instance> InstanceAsync(string name) =>
         await Cloud.Instances.GetAsync((await Cloud.Instances.ListAsync()).Single(instance => instance.Name == name).Id);
 
     public async Task DeleteAsync(params IEnumerable<string> names)
@@ -39,7 +39,7 @@ public sealed class Portal(Stage stage) : IDisposable
     public Task DetachGroupAsync(Guid group, Guid instance) =>
         PutAsync($"security-group/{group}:detach", new() { ["instance"] = new JsonObject { ["id"] = instance } });
 
-    public async Task FinishAsync(Operation operation) =>
+    internal async Task FinishAsync(Operation operation) =>
         await new OperationWaiter(Cloud.Operations, stage.Clock, stage.Rehearsal.Speed).WaitAsync(operation, "In the portal");
 
     public void Dispose() => Cloud.Dispose();

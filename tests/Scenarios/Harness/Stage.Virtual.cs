@@ -40,7 +40,7 @@ public sealed partial class Stage
 
     public TimeProvider Clock => _clock;
 
-    public MemoryNetwork Network => _network;
+    internal MemoryNetwork Network => _network;
 
     public int FreePort() => ++_lastPort;
 
@@ -173,12 +173,12 @@ public sealed partial class Stage
         }
     }
 
-    public async Task<List<SimulatedMachine>> MachinesAsync() =>
+    internal async Task<List<SimulatedMachine>> MachinesAsync() =>
         [.. new SimulatedWorld(await StartRehearsalAsync()).Nodes().Select(node => node.Machine)];
 
-    public async Task<SimulatedMachine> MachineAsync(string node) => (await MachinesAsync()).Single(machine => machine.Name == node);
+    internal async Task<SimulatedMachine> MachineAsync(string node) => (await MachinesAsync()).Single(machine => machine.Name == node);
 
-    public async Task<ApiCluster> ApiClusterAsync()
+    internal async Task<ApiCluster> ApiClusterAsync()
     {
         var world = new SimulatedWorld(await StartRehearsalAsync());
         await UntilAsync(() => Task.FromResult(world.Nodes().Count > 0 && world.Cluster is not null));

@@ -27,7 +27,7 @@ public static class ClusterState
     }
 
     /// <summary>Every change of a cluster also replaces the anti-affinity groups that mark its generation.</summary>
-    public static long WithoutGroups(this Mutations mutations) =>
+    internal static long WithoutGroups(this Mutations mutations) =>
         mutations.Count - mutations.ByKind.GetValueOrDefault(ResourceKinds.AntiAffinityGroup);
 
     /// <summary>Nothing that a user can make is left.</summary>

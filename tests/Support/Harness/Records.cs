@@ -48,17 +48,17 @@ public sealed class Records : IAsyncDisposable
         services.GetRequiredService<ISharedStore>().Open();
     }
 
-    public ClusterRegistry Clusters => services.GetRequiredService<ClusterRegistry>();
+    internal ClusterRegistry Clusters => services.GetRequiredService<ClusterRegistry>();
 
-    public ResourceLedger Ledger => services.GetRequiredService<ResourceLedger>();
+    internal ResourceLedger Ledger => services.GetRequiredService<ResourceLedger>();
 
-    public DisruptionLock Lock => services.GetRequiredService<DisruptionLock>();
+    internal DisruptionLock Lock => services.GetRequiredService<DisruptionLock>();
 
     public IWorkflowDefinitions Definitions => services.GetRequiredService<IWorkflowDefinitions>();
 
     public IWorkflowInstances Instances => services.GetRequiredService<IWorkflowInstances>();
 
-    public EtcdBackups Backups => new(Databases, OpenSecrets(), clock);
+    internal EtcdBackups Backups => new(Databases, OpenSecrets(), clock);
 
     private IDbContextFactory<ClusterDatabase> Databases => services.GetRequiredService<IDbContextFactory<ClusterDatabase>>();
 
@@ -92,7 +92,7 @@ public sealed class Records : IAsyncDisposable
         return [.. database.Documents.Select(row => row.Name)];
     }
 
-    public SecretStore OpenSecrets() => new(Databases, DataProtectionProvider.Create(new DirectoryInfo(keys), builder => builder.SetApplicationName("masterplan")).CreateProtector("masterplan.secrets"));
+    internal SecretStore OpenSecrets() => new(Databases, DataProtectionProvider.Create(new DirectoryInfo(keys), builder => builder.SetApplicationName("masterplan")).CreateProtector("masterplan.secrets"));
 
     /// <summary>The public half of the key that opens a cluster's nodes.</summary>
     public string SshPublicKey(string cluster) => JsonSerializer.Deserialize<SshKey>(Secrets()[$"clusters/{cluster}/ssh"])!.PublicKey;

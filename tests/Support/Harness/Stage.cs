@@ -39,7 +39,7 @@ public sealed partial class Stage : IAsyncDisposable
     /// <summary>All that was printed so far.</summary>
     public List<string> Printed { get; } = [];
 
-    public RehearsalDescription Rehearsal => new RehearsalProcess(Data, Clock).Describe() ?? throw new InvalidOperationException("No rehearsal was started yet.");
+    internal RehearsalDescription Rehearsal => new RehearsalProcess(Data, Clock).Describe() ?? throw new InvalidOperationException("No rehearsal was started yet.");
 
     public Records Records => new(Data, Keys, Clock, Environment.GetValueOrDefault("MASTERPLAN_POSTGRES"));
 
@@ -133,7 +133,7 @@ public sealed partial class Stage : IAsyncDisposable
         [.. (await RunAsync("runs", "show", run)).ShouldSucceed().Summary.Json.GetProperty("changes").EnumerateArray().Select(change => change.ToString())];
 
     /// <summary>The real client with the rehearsal's credentials: someone else at the same cloud.</summary>
-    public ExoscaleApi Cloud() => new(
+    internal ExoscaleApi Cloud() => new(
         new ExoscaleOptions { Zone = "ch-gva-2", ApiKey = Rehearsal.ApiKey, ApiSecret = Rehearsal.ApiSecret, Endpoint = new Uri(Rehearsal.Endpoint), Speed = Rehearsal.Speed },
         Clock, Transport());
 
@@ -152,7 +152,7 @@ public sealed partial class Stage : IAsyncDisposable
         }
     }
 
-    public async Task<Mutations> MutationsAsync()
+    internal async Task<Mutations> MutationsAsync()
     {
         using var http = Http(Rehearsal.BaseAddress);
         return (await http.GetFromJsonAsync<Mutations>("rehearsal/mutations"))!;
@@ -166,7 +166,7 @@ public sealed partial class Stage : IAsyncDisposable
     }
 
     /// <summary>The door to a node, opened with the cluster's own key.</summary>
-    public async Task<INode> DoorAsync(string name)
+    internal async Task<INode> DoorAsync(string name)
     {
         await using var records = Records;
         var address = (await records.Ledger.FindAsync("demo", ResourceKinds.Instance, name))!.Address!;

@@ -16,9 +16,9 @@ public sealed class LabCluster : IAsyncLifetime
     private LinuxMachines? machines;
     private Mirror? mirror;
 
-    public ClusterPlan Plan { get; } = new(ClusterSpecReader.Read($"artifacts: {{ mirror: \"{Mirror.Address}\" }}", "lab"));
+    internal ClusterPlan Plan { get; } = new(ClusterSpecReader.Read($"artifacts: {{ mirror: \"{Mirror.Address}\" }}", "lab"));
 
-    public HostKeys HostKeys => doors!.HostKeys;
+    internal HostKeys HostKeys => doors!.HostKeys;
 
     private KubernetesVersion Version => KubernetesVersion.Parse(Plan.Spec.Kubernetes.Version);
 
@@ -46,10 +46,10 @@ public sealed class LabCluster : IAsyncLifetime
 
     internal LinuxNode Node(string name) => machines!.Node(name);
 
-    public NodeTarget Target(string name) => doors!.Target(Plan.Name, name, AddressOf(Plan.Node(name)));
+    internal NodeTarget Target(string name) => doors!.Target(Plan.Name, name, AddressOf(Plan.Node(name)));
 
     /// <summary>Opens a node, waiting for it while it boots.</summary>
-    public async Task<INode> OpenAsync(string name)
+    internal async Task<INode> OpenAsync(string name)
     {
         var started = TimeProvider.System.GetTimestamp();
         while (true)
@@ -69,7 +69,7 @@ public sealed class LabCluster : IAsyncLifetime
         machines!.PlaceVolumeAsync(volume, gib, Node(name).Machine.Id, TestContext.Current.CancellationToken);
 
     /// <summary>Runs one program on a node.</summary>
-    public async Task<CommandResult> RunAsync(string name, params string[] argv)
+    internal async Task<CommandResult> RunAsync(string name, params string[] argv)
     {
         await using var node = await OpenAsync(name);
         return await node.RunAsync(new(argv), TestContext.Current.CancellationToken);

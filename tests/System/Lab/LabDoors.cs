@@ -16,9 +16,9 @@ public sealed class LabDoors : IAsyncDisposable
     private LabDoors(ServiceProvider services) => this.services = services;
 
     /// <summary>What opens the nodes.</summary>
-    public SshKey Key { get; } = SshKey.Create("masterplan@lab");
+    internal SshKey Key { get; } = SshKey.Create("masterplan@lab");
 
-    public HostKeys HostKeys => services.GetRequiredService<HostKeys>();
+    internal HostKeys HostKeys => services.GetRequiredService<HostKeys>();
 
     /// <summary>Makes the door; what it remembers lies in the folder.</summary>
     public static async Task<LabDoors> CreateAsync(string folder)
@@ -36,10 +36,10 @@ public sealed class LabDoors : IAsyncDisposable
     }
 
     /// <summary>The way to a node.</summary>
-    public NodeTarget Target(string cluster, string node, string address) => new(cluster, node, address, Key);
+    internal NodeTarget Target(string cluster, string node, string address) => new(cluster, node, address, Key);
 
     /// <summary>Opens a node.</summary>
-    public Task<INode> OpenAsync(NodeTarget target) => services.GetRequiredService<INodeConnector>().OpenAsync(target, TestContext.Current.CancellationToken);
+    internal Task<INode> OpenAsync(NodeTarget target) => services.GetRequiredService<INodeConnector>().OpenAsync(target, TestContext.Current.CancellationToken);
 
     /// <summary>Forgets a node's host key: another machine has taken its place.</summary>
     public Task ForgetAsync(string cluster, string node) => services.GetRequiredService<ClusterRegistry>().RememberAsync(cluster, node, row => row.HostKey = null);

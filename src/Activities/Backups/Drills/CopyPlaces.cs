@@ -8,7 +8,7 @@ using Masterplan.Activities.Workflows.Steps;
 namespace Masterplan.Activities.Backups.Drills;
 
 /// <summary>Finds the master for a copy, and remembers it until the copy is removed. Workers must not get the cluster's Secrets.</summary>
-public sealed class CopyPlaces(IDbContextFactory<ClusterDatabase> databases, ClusterRegistry registry, ResourceLedger ledger,
+internal sealed class CopyPlaces(IDbContextFactory<ClusterDatabase> databases, ClusterRegistry registry, ResourceLedger ledger,
     ClusterSecrets secrets, INodeConnector connector, TimeProvider clock)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);

@@ -4,7 +4,7 @@ using Masterplan.Activities.Workflows.Steps;
 namespace Masterplan.Activities.Backups.Drills;
 
 /// <summary>The result of a drill or a dress rehearsal.</summary>
-public sealed record DrillReport(string Run, DateTimeOffset At)
+internal sealed record DrillReport(string Run, DateTimeOffset At)
 {
     private const int MostLines = 50;
 
@@ -44,7 +44,7 @@ public sealed record DrillReport(string Run, DateTimeOffset At)
     }
 }
 
-public enum DrillKind
+internal enum DrillKind
 {
     /// <summary>The last drill.</summary>
     Drill,
@@ -56,7 +56,7 @@ public enum DrillKind
 }
 
 /// <summary>Keeps the last report of each kind for each cluster.</summary>
-public sealed class DrillReports(IDbContextFactory<ClusterDatabase> databases)
+internal sealed class DrillReports(IDbContextFactory<ClusterDatabase> databases)
 {
     public async Task<DrillReport?> FindAsync(string cluster, DrillKind kind, CancellationToken cancellationToken) =>
         (await ListAsync(cluster, cancellationToken)).GetValueOrDefault(kind);
@@ -84,7 +84,7 @@ public sealed class DrillReports(IDbContextFactory<ClusterDatabase> databases)
     private static string FolderOf(string cluster) => $"{ClusterRegistry.DrillsOf(cluster)}reports/";
 }
 
-public sealed class DrillException(string message, Exception? inner = null)
+internal sealed class DrillException(string message, Exception? inner = null)
     : MasterplanException(message, isTransient: false, inner, exitCode: 15)
 {
     private protected override Cause UsualCause => new Cause.RestoreTestFails();

@@ -11,7 +11,7 @@ public sealed class FindClustersToDrill : FindClusters
 
     private protected override bool NeedsLock => false;
 
-    protected override async Task<bool> IsDueAsync(
+    private protected override async Task<bool> IsDueAsync(
         ActivityExecutionContext context, ClusterPlan plan, DateTimeOffset now, CancellationToken cancellationToken) =>
         await context.GetRequiredService<EtcdBackups>().NewestAsync(plan.Name, cancellationToken) is not null;
 }

@@ -16,7 +16,7 @@ public sealed class BootLostMaster : CloudNodeActivity, IPreviewed
 {
     private const string HasBootedProperty = "HasBooted";
 
-    protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node)
+    private protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node)
     {
         var attempt = (await scope.RepairsAsync()).Master.Own(scope, node.Name);
         if (attempt is { BootEnds: null })

@@ -16,7 +16,7 @@ public sealed class DeleteLostMaster : CloudNodeActivity, IPreviewed
     [Output(DisplayName = "Replace", Description = "Whether the machine is gone, and may get a successor.")]
     public Output<bool> Replace { get; set; } = default!;
 
-    protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node)
+    private protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node)
     {
         var record = await scope.RepairsAsync();
         var instance = await CloudResources.InstancesAsync(scope, node.Name) is [var first, ..] ? first : null;

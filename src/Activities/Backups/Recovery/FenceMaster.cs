@@ -10,7 +10,7 @@ namespace Masterplan.Activities.Backups.Recovery;
 [Needs(Need.Master)]
 public sealed class FenceMaster : CloudNodeActivity, IPreviewed, IDisruptsNode
 {
-    protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node) =>
+    private protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node) =>
         await new DamageSurvey(scope).FindInstanceAsync(node.Name) switch
         {
             null or { State: InstanceState.Stopped or InstanceState.Error } => CloudStep.Settled,

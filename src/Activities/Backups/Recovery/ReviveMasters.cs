@@ -27,7 +27,7 @@ public sealed class ReviveMasters : CloudActivity, IPreviewed
     [Output(DisplayName = "Needs restore", Description = "Whether etcd has lost its quorum for good.")]
     public Output<bool> NeedsRestore { get; set; } = default!;
 
-    protected override async Task<CloudStep> NextAsync(ClusterScope scope)
+    private protected override async Task<CloudStep> NextAsync(ClusterScope scope)
     {
         var survey = new DamageSurvey(scope);
         var damage = await survey.TakeAsync();

@@ -3,7 +3,7 @@ using Masterplan.Activities.Clusters.Records;
 namespace Masterplan.Activities.Certificates.KeyRings;
 
 /// <summary>Finds out whether a key ring belongs to a database, without creating or changing either.</summary>
-public sealed class KeyRingCheck(DirectoryInfo keys, IDbContextFactory<ClusterDatabase> databases)
+internal sealed class KeyRingCheck(DirectoryInfo keys, IDbContextFactory<ClusterDatabase> databases)
 {
     /// <summary>
     /// A ciphertext has the id of its key after four bytes. Backups and saved logs are large, and name no further keys.

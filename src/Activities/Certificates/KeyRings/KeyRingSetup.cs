@@ -9,7 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Masterplan.Activities.Certificates.KeyRings;
 
 /// <summary>No key expires, so one copy of the key ring opens all later backups, until an admin replaces the ring.</summary>
-public static class KeyRingSetup
+internal static class KeyRingSetup
 {
     internal const string Purpose = "masterplan.secrets";
 

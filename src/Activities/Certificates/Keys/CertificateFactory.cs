@@ -12,7 +12,7 @@ using Org.BouncyCastle.X509.Extension;
 namespace Masterplan.Activities.Certificates.Keys;
 
 /// <summary>Algorithms and lifetimes are kubeadm's.</summary>
-public sealed class CertificateFactory(TimeProvider clock)
+internal sealed class CertificateFactory(TimeProvider clock)
 {
     public static readonly TimeSpan AuthorityLifetime = TimeSpan.FromDays(3650);
     public static readonly TimeSpan LeafLifetime = TimeSpan.FromDays(365);
@@ -164,13 +164,13 @@ public sealed class CertificateFactory(TimeProvider clock)
 }
 
 /// <summary>Both are PEM; the key is PKCS#8.</summary>
-public sealed record IssuedCertificate(string Certificate, string PrivateKey)
+internal sealed record IssuedCertificate(string Certificate, string PrivateKey)
 {
     /// <summary>Keeps the key out of logs.</summary>
     public override string ToString() => "a certificate and its key";
 }
 
-public sealed record KeyPair(string PublicKey, string PrivateKey)
+internal sealed record KeyPair(string PublicKey, string PrivateKey)
 {
     public override string ToString() => "a key pair";
 }

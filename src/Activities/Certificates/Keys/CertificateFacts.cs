@@ -6,7 +6,7 @@ using Org.BouncyCastle.X509;
 
 namespace Masterplan.Activities.Certificates.Keys;
 
-public sealed record CertificateFacts
+internal sealed record CertificateFacts
 {
     private const int MostVerdicts = 1000;
 
@@ -91,7 +91,7 @@ public sealed record CertificateFacts
 }
 
 [Flags]
-public enum KeyPurposes
+internal enum KeyPurposes
 {
     None = 0,
     Client = 1,

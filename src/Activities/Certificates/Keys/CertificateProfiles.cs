@@ -2,7 +2,7 @@ using Masterplan.Activities.Clusters.Specs;
 
 namespace Masterplan.Activities.Certificates.Keys;
 
-public static class CertificateProfiles
+internal static class CertificateProfiles
 {
     public const string ApiServer = "apiserver";
     public const string ApiServerKubeletClient = "apiserver-kubelet-client";
@@ -135,7 +135,7 @@ public static class CertificateProfiles
 }
 
 /// <summary>Their keys are only in the secret store.</summary>
-public enum CertificateAuthorityName
+internal enum CertificateAuthorityName
 {
     Kubernetes,
     KubernetesEtcd,
@@ -146,7 +146,7 @@ public enum CertificateAuthorityName
     InfraEtcd,
 }
 
-public sealed record CertificateProfile(
+internal sealed record CertificateProfile(
     string Id,
     CertificateAuthorityName Authority,
     string CommonName,
@@ -161,7 +161,7 @@ public sealed record CertificateProfile(
 }
 
 /// <summary>infra-etcd knows its users by the common names of their certificates.</summary>
-public static class EtcdUsers
+internal static class EtcdUsers
 {
     public const string Root = "root";
 

@@ -3,7 +3,7 @@ using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Certificates.Keys;
 
-public static class CertificateTrust
+internal static class CertificateTrust
 {
     /// <summary>Whether the certificate is valid and of this authority. No other authority counts.</summary>
     public static bool IsOf(X509Certificate2 authority, X509Certificate presented)

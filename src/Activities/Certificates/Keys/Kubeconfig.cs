@@ -3,7 +3,7 @@ using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Certificates.Keys;
 
-public static class Kubeconfig
+internal static class Kubeconfig
 {
     private const string Scopes = "--oidc-extra-scope=email, --oidc-extra-scope=groups";
 

@@ -17,7 +17,7 @@ namespace Masterplan.Activities.Cloud.Provisioning;
 [Needs(Need.Machine)]
 public sealed class AttachPrivateNetworks : CloudNodeActivity, IPreviewed
 {
-    protected override Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node) =>
+    private protected override Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node) =>
         AdvanceAsync(scope, node);
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);

@@ -36,7 +36,7 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
 
     Exemption? IMayBeExempt.ExemptionIn(ActivityExecutionContext context) => context.Get(ForTeardown) ? Exemption.Teardown : null;
 
-    protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node)
+    private protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node)
     {
         if (scope.Context.Get(ForTeardown))
         {

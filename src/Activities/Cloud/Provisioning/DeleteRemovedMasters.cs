@@ -14,7 +14,7 @@ namespace Masterplan.Activities.Cloud.Provisioning;
     DisplayName = "Delete removed masters")]
 public sealed class DeleteRemovedMasters : CloudActivity, IPreviewed
 {
-    protected override async Task<CloudStep> NextAsync(ClusterScope scope)
+    private protected override async Task<CloudStep> NextAsync(ClusterScope scope)
     {
         foreach (var master in Removed(scope.Plan))
         {

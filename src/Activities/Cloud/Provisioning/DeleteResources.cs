@@ -40,7 +40,7 @@ public sealed class DeleteResources : CloudActivity, IPreviewed, IMayBeExempt
 
     Exemption? IMayBeExempt.ExemptionIn(ActivityExecutionContext context) => context.Get(OnlyUnplanned) ? null : Exemption.Teardown;
 
-    protected override async Task<CloudStep> NextAsync(ClusterScope scope)
+    private protected override async Task<CloudStep> NextAsync(ClusterScope scope)
     {
         var (kind, onlyUnplanned) = (scope.Context.Get(Kind) ?? "", scope.Context.Get(OnlyUnplanned));
         if (!onlyUnplanned)

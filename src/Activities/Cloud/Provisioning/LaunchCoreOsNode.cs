@@ -12,7 +12,7 @@ namespace Masterplan.Activities.Cloud.Provisioning;
 [Needs(Need.PlannedNode, Need.MastersWithData, Need.CloudResources)]
 public sealed class LaunchCoreOsNode : CloudNodeActivity, IPreviewed
 {
-    protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node)
+    private protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node)
     {
         var entry = await scope.FindInstanceAsync(node.Name);
         var launch = new InstanceLaunch(scope, node, entry);

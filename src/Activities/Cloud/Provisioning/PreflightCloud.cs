@@ -15,7 +15,7 @@ using Masterplan.Exoscale.Zones;
 
 namespace Masterplan.Activities.Cloud.Provisioning;
 
-public static class CloudPreflight
+internal static class CloudPreflight
 {
     public static IEnumerable<ConfigurationFault> Check(
         ClusterPlan plan,
@@ -163,7 +163,7 @@ public static class CloudPreflight
     }
 }
 
-public sealed class PlanChecks(IClouds clouds, ResourceLedger ledger)
+internal sealed class PlanChecks(IClouds clouds, ResourceLedger ledger)
 {
     public async Task CheckAsync(ClusterPlan plan, CancellationToken cancellationToken = default)
     {

@@ -12,7 +12,7 @@ namespace Masterplan.Activities.Cloud.Provisioning;
     DisplayName = "Reserve elastic IP")]
 public sealed class ReserveElasticIp : CloudActivity, IPreviewed
 {
-    protected override async Task<CloudStep> NextAsync(ClusterScope scope) =>
+    private protected override async Task<CloudStep> NextAsync(ClusterScope scope) =>
         await AdvanceAsync(scope) is { IsSettled: false } step
             ? step
             : await IngressAddress.ReserveAsync(scope);

@@ -11,7 +11,7 @@ namespace Masterplan.Activities.Clusters.Bootstrap;
 /// <summary>
 /// Looks at the cloud, the nodes and the Kubernetes objects. It changes and stores nothing.
 /// </summary>
-public sealed class BootstrapPlanner(IServiceProvider services)
+internal sealed class BootstrapPlanner(IServiceProvider services)
 {
     /// <summary>Throws <see cref="ConfigurationException"/> for what a bootstrap refuses.</summary>
     public async Task CheckAsync(ClusterPlan plan, bool startsEmpty, CancellationToken cancellationToken)

@@ -11,7 +11,7 @@ public sealed class FindClustersToCompare : FindClusters
 {
     private protected override bool NeedsLock => false;
 
-    protected override Task<bool> IsDueAsync(
+    private protected override Task<bool> IsDueAsync(
         ActivityExecutionContext context,
         ClusterPlan plan,
         DateTimeOffset now,

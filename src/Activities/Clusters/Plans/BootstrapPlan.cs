@@ -6,7 +6,7 @@ namespace Masterplan.Activities.Clusters.Plans;
 /// <summary>
 /// Losses are what the steps destroy for good. Drift is what differs from the spec and stays.
 /// </summary>
-public sealed record BootstrapPlan(
+internal sealed record BootstrapPlan(
     IReadOnlyList<PlannedStep> Steps,
     IReadOnlyList<string> Losses,
     IReadOnlyList<string> Drift)

@@ -6,7 +6,7 @@ namespace Masterplan.Activities.Clusters.Plans;
 /// One change of a run. Kind and text are as the run records them. The action is create, change, restart, revert or delete.
 /// The node is null for the cluster as a whole.
 /// </summary>
-public sealed record PlannedStep(string? Node, string Action, string Kind, string What)
+internal sealed record PlannedStep(string? Node, string Action, string Kind, string What)
 {
     public const string Create = "create";
     public const string Change = "change";

@@ -3,12 +3,12 @@ using Masterplan.Activities.Clusters.Specs;
 
 namespace Masterplan.Activities.Clusters.Records;
 
-public static class CertificateHolders
+internal static class CertificateHolders
 {
     public const string People = "people";
 }
 
-public sealed class CertificateInventory(ClusterSecrets secrets, CertificateFactory factory)
+internal sealed class CertificateInventory(ClusterSecrets secrets, CertificateFactory factory)
 {
     public IReadOnlyList<HeldCertificate> List(ClusterPlan plan)
     {
@@ -27,7 +27,7 @@ public sealed class CertificateInventory(ClusterSecrets secrets, CertificateFact
     public TimeSpan? Shortest(ClusterPlan plan) => List(plan) is [var first, ..] ? first.Left : null;
 }
 
-public sealed record HeldCertificate(
+internal sealed record HeldCertificate(
     string Holder,
     string Id,
     string CommonName,

@@ -6,7 +6,7 @@ namespace Masterplan.Activities.Clusters.Records;
 /// <summary>
 /// One change of a cluster. Masterplan's own steps use <see cref="Of"/>, which renders the text.
 /// </summary>
-public sealed record Change(ChangeKind Kind, string What)
+internal sealed record Change(ChangeKind Kind, string What)
 {
     /// <summary>
     /// For a plan: the fields of an existing object that differ. Null for any other change.
@@ -30,7 +30,7 @@ public sealed record Change(ChangeKind Kind, string What)
     }
 }
 
-public enum ChangeKind
+internal enum ChangeKind
 {
     Api,
     File,

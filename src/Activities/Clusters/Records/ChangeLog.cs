@@ -3,7 +3,7 @@ using System.Linq.Expressions;
 namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>Changes are recorded before they are made, so that a killed host leaves no gap.</summary>
-public sealed class ChangeLog(IDbContextFactory<ClusterDatabase> databases, TimeProvider clock)
+internal sealed class ChangeLog(IDbContextFactory<ClusterDatabase> databases, TimeProvider clock)
 {
     private const string Begun = "Run = {0} AND IsMade = FALSE";
     private const string Given = "(Kind, What) IN (SELECT column1, column2 FROM given)";

@@ -2,7 +2,7 @@ using Microsoft.EntityFrameworkCore.Storage.ValueConversion;
 
 namespace Masterplan.Activities.Clusters.Records;
 
-public sealed class ClusterDatabase(DbContextOptions<ClusterDatabase> options) : DbContext(options)
+internal sealed class ClusterDatabase(DbContextOptions<ClusterDatabase> options) : DbContext(options)
 {
     public DbSet<ClusterRow> Clusters => Set<ClusterRow>();
 
@@ -61,7 +61,7 @@ internal static class ClusterDatabaseFactory
 }
 
 /// <summary>Encrypted with the hosts' key ring, which is not in this database.</summary>
-public sealed class SecretRow
+internal sealed class SecretRow
 {
     [System.ComponentModel.DataAnnotations.Key]
     public required string Name { get; init; }
@@ -69,7 +69,7 @@ public sealed class SecretRow
     public required byte[] Content { get; set; }
 }
 
-public sealed class DocumentRow
+internal sealed class DocumentRow
 {
     [System.ComponentModel.DataAnnotations.Key]
     public required string Name { get; init; }
@@ -77,7 +77,7 @@ public sealed class DocumentRow
     public required string Json { get; set; }
 }
 
-public sealed class AuditRow
+internal sealed class AuditRow
 {
     /// <summary>Counts from 1 without downtime.</summary>
     public long Id { get; init; }
@@ -93,7 +93,7 @@ public sealed class AuditRow
     public required string Hash { get; init; }
 }
 
-public sealed class ArtifactPinRow
+internal sealed class ArtifactPinRow
 {
     public required string Cluster { get; init; }
 
@@ -103,7 +103,7 @@ public sealed class ArtifactPinRow
     public required string Checksum { get; init; }
 }
 
-public sealed class BackupRow
+internal sealed class BackupRow
 {
     public required string Cluster { get; init; }
 
@@ -121,7 +121,7 @@ public sealed class BackupRow
     public string? Snapshots { get; set; }
 }
 
-public sealed class ChangeRow
+internal sealed class ChangeRow
 {
     public long Id { get; init; }
 
@@ -143,7 +143,7 @@ public sealed class ChangeRow
     internal string? Data { get; init; }
 }
 
-public sealed class ClusterRow
+internal sealed class ClusterRow
 {
     [Key]
     public required string Name { get; init; }
@@ -159,7 +159,7 @@ public sealed class ClusterRow
     public string? Resolved { get; set; }
 }
 
-public sealed class DisruptionLockRow
+internal sealed class DisruptionLockRow
 {
     [Key]
     public required string Cluster { get; init; }
@@ -177,7 +177,7 @@ public sealed class DisruptionLockRow
 }
 
 /// <summary>Written before the resource is requested.</summary>
-public sealed class LedgerRow
+internal sealed class LedgerRow
 {
     [System.Text.Json.Serialization.JsonIgnore]
     public long Id { get; init; }
@@ -203,7 +203,7 @@ public sealed class LedgerRow
     public DateTimeOffset? MadeAt { get; set; }
 }
 
-public sealed class NodeRow
+internal sealed class NodeRow
 {
     public required string Cluster { get; init; }
 

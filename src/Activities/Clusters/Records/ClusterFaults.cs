@@ -3,7 +3,7 @@ using System.Data.Common;
 namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>For loops over all clusters, in which one broken cluster must not stop the others.</summary>
-public static class ClusterFaults
+internal static class ClusterFaults
 {
     /// <summary>True for every fault except a cancellation and a failure of the database, which concern all clusters.</summary>
     public static bool IsOfOneCluster(Exception exception, CancellationToken cancellationToken) =>

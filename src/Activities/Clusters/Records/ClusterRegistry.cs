@@ -5,7 +5,7 @@ using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Clusters.Records;
 
-public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases, TimeProvider clock)
+internal sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases, TimeProvider clock)
 {
     private static readonly List<PropertyInfo> NodeColumns = [.. typeof(NodeRow).GetProperties()];
     private readonly ConcurrentDictionary<string, (ClusterRow Row, ClusterPlan Plan)> _plans = new(StringComparer.Ordinal);
@@ -191,7 +191,7 @@ public sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases
     internal static bool IsMember(ClusterPlan plan, PlannedNode node) => node.Role == NodeRole.Master && plan.Masters.Count > 1;
 }
 
-public static class ClusterRowExtensions
+internal static class ClusterRowExtensions
 {
     public static StoredSpec ReadSpec(this ClusterRow row) => new(row.Name, row.SpecYaml, row.Resolved, row.Version);
 

@@ -2,7 +2,7 @@ using Masterplan.Activities.Certificates.Keys;
 
 namespace Masterplan.Activities.Clusters.Records;
 
-public sealed partial class ClusterSecrets
+internal sealed partial class ClusterSecrets
 {
     private const string Rotation = "authorities/rotation";
 

@@ -9,7 +9,7 @@ using Org.BouncyCastle.Utilities.IO.Pem;
 
 namespace Masterplan.Activities.Clusters.Records;
 
-public sealed partial class ClusterSecrets(ISecretStore store, CertificateFactory factory)
+internal sealed partial class ClusterSecrets(ISecretStore store, CertificateFactory factory)
 {
     private static readonly Dictionary<CertificateAuthorityName, string> CommonNames = new()
     {
@@ -190,12 +190,12 @@ public sealed partial class ClusterSecrets(ISecretStore store, CertificateFactor
 /// <summary>Two fingerprints of the SSH key. The cloud's is null until the cloud has shown it.</summary>
 internal sealed record RegisteredKey(string Md5, string? Shown);
 
-public sealed record VolumeKey(string Key, string Secret, DateTimeOffset CreatedAt)
+internal sealed record VolumeKey(string Key, string Secret, DateTimeOffset CreatedAt)
 {
     public override string ToString() => "a volume key";
 }
 
-public sealed record RegistryLogin(string Username, string Password)
+internal sealed record RegistryLogin(string Username, string Password)
 {
     public IEnumerable<ConfigurationFault> Faults(string host)
     {
@@ -215,7 +215,7 @@ public sealed record RegistryLogin(string Username, string Password)
     public override string ToString() => "a registry login";
 }
 
-public sealed record SshKey(string PublicKey, string PrivateKey)
+internal sealed record SshKey(string PublicKey, string PrivateKey)
 {
     public static SshKey Create(string comment)
     {
@@ -233,7 +233,7 @@ public sealed record SshKey(string PublicKey, string PrivateKey)
 }
 
 /// <summary>The secret is 32 bytes in base64. Masters no longer have a retired key, but older backups need it.</summary>
-public sealed record EncryptionKey(string Name, string Secret, bool IsRetired = false)
+internal sealed record EncryptionKey(string Name, string Secret, bool IsRetired = false)
 {
     public static IReadOnlyList<EncryptionKey> First() => [Create(1)];
 

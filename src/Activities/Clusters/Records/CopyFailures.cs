@@ -3,7 +3,7 @@ namespace Masterplan.Activities.Clusters.Records;
 /// <summary>
 /// Remembers that a cluster's backups could not be copied to its bucket, until a copy succeeds.
 /// </summary>
-public sealed class CopyFailures(IDbContextFactory<ClusterDatabase> databases, TimeProvider clock)
+internal sealed class CopyFailures(IDbContextFactory<ClusterDatabase> databases, TimeProvider clock)
 {
     public async Task<CopyFailure?> FindAsync(string cluster, CancellationToken cancellationToken = default)
     {
@@ -47,4 +47,4 @@ public sealed class CopyFailures(IDbContextFactory<ClusterDatabase> databases, T
 }
 
 /// <summary>The time is that of the first failure, and the message that of the last.</summary>
-public sealed record CopyFailure(DateTimeOffset Since, string Message);
+internal sealed record CopyFailure(DateTimeOffset Since, string Message);

@@ -3,7 +3,7 @@ using Masterplan.Activities.Workflows.Steps;
 namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>Starts operations for workflows, as the HTTP API does for people. An Elsa server has none.</summary>
-public interface IOperations
+internal interface IOperations
 {
     /// <summary>Returns the run, and for a repeated key the same one. Throws <see cref="ConfigurationException"/> for bad input.</summary>
     Task<OperationStart> StartAsync(OperationRequest request, CancellationToken cancellationToken);
@@ -15,7 +15,7 @@ public interface IOperations
 }
 
 /// <summary>The caller is for the audit log.</summary>
-public sealed record OperationRequest(string Operation, string Cluster, JsonObject Inputs, string Key, string Caller)
+internal sealed record OperationRequest(string Operation, string Cluster, JsonObject Inputs, string Key, string Caller)
 {
     /// <summary>Otherwise, it has the rights of an operator.</summary>
     internal bool IsAdmin { get; init; }
@@ -36,7 +36,7 @@ public sealed record OperationRequest(string Operation, string Cluster, JsonObje
 }
 
 /// <summary>Has either the run, or the reason why it cannot start yet.</summary>
-public sealed record OperationStart(string? Run, string Obstacle = "");
+internal sealed record OperationStart(string? Run, string Obstacle = "");
 
 /// <summary>The problem is empty while the run works, and after its success.</summary>
-public sealed record OperationResult(bool IsOver, bool IsSuspended, string Problem);
+internal sealed record OperationResult(bool IsOver, bool IsSuspended, string Problem);

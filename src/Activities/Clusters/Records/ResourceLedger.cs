@@ -3,7 +3,7 @@ using Masterplan.Activities.Clusters.Specs;
 namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>Rows are written before a resource is requested, so that an interrupted request is found again by its name.</summary>
-public sealed class ResourceLedger(IDbContextFactory<ClusterDatabase> databases, TimeProvider clock)
+internal sealed class ResourceLedger(IDbContextFactory<ClusterDatabase> databases, TimeProvider clock)
 {
     private long Now => ClusterDatabase.Stamps.ConvertToProviderTyped(clock.GetUtcNow());
 
@@ -57,7 +57,7 @@ public sealed class ResourceLedger(IDbContextFactory<ClusterDatabase> databases,
         new(row.Kind, row.Name, row.ResourceId, row.Address, row.Run) { PrivateAddress = row.PrivateAddress };
 }
 
-public sealed record LedgerEntry(string Kind, string Name, string? ResourceId, string? Address, string Run)
+internal sealed record LedgerEntry(string Kind, string Name, string? ResourceId, string? Address, string Run)
 {
     public bool IsMade => ResourceId is not null;
 
@@ -71,7 +71,7 @@ public sealed record LedgerEntry(string Kind, string Name, string? ResourceId, s
     public string? NodeAddress(ClusterPlan plan) => plan.Spec.Network.Private.Length > 0 ? PrivateAddress : Address;
 }
 
-public static class LedgerAddresses
+internal static class LedgerAddresses
 {
     /// <summary>Skips nodes without a public address.</summary>
     public static IReadOnlyList<KeyValuePair<string, string>> AddressesOf(

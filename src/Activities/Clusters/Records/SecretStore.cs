@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.DataProtection;
 namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>The key ring is kept elsewhere, so a copy of the database reveals nothing.</summary>
-public sealed class SecretStore(IDbContextFactory<ClusterDatabase> databases, IDataProtector protector) : ISecretStore
+internal sealed class SecretStore(IDbContextFactory<ClusterDatabase> databases, IDataProtector protector) : ISecretStore
 {
     /// <summary>Those of the same database.</summary>
     internal UpgradeRecords Upgrades => new(new(databases), this);
@@ -89,7 +89,7 @@ public sealed class SecretStore(IDbContextFactory<ClusterDatabase> databases, ID
 }
 
 /// <summary>Names are paths, as in clusters/demo/ssh.</summary>
-public interface ISecretStore
+internal interface ISecretStore
 {
     byte[]? Read(string name);
 
@@ -110,7 +110,7 @@ internal interface IKnowsItsKey
     bool IsCurrent(byte[] ciphertext);
 }
 
-public sealed class SecretException(string message, Exception? inner = null)
+internal sealed class SecretException(string message, Exception? inner = null)
     : MasterplanException(message, isTransient: false, inner, exitCode: 8)
 {
     private protected override Cause UsualCause => new Cause.SecretUnreadable();

@@ -3,7 +3,7 @@ using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Clusters.Records;
 
-public static class SpecRevision
+internal static class SpecRevision
 {
     /// <summary>An empty spec keeps the known one. 0 workers leaves their number to the spec.</summary>
     public static string Next(ClusterRow? known, string name, string specYaml, int workers, string? pool = null) =>
@@ -163,7 +163,7 @@ public static class SpecRevision
 }
 
 /// <summary>A text without fields keeps the stored one.</summary>
-public sealed record SpecRequest(string Yaml)
+internal sealed record SpecRequest(string Yaml)
 {
     /// <summary>The total of the pool. 0 leaves it to the spec.</summary>
     public int Workers { get; init; }

@@ -7,7 +7,7 @@ namespace Masterplan.Activities.Clusters.Records;
 /// The last change of a cluster's Kubernetes version.
 /// While it is unfinished, the cluster's version is the lower one.
 /// </summary>
-public sealed record UpgradeRecord(UpgradePhase Phase, string From, string To, DateTimeOffset Since)
+internal sealed record UpgradeRecord(UpgradePhase Phase, string From, string To, DateTimeOffset Since)
 {
     /// <summary>
     /// The builds of the control plane that do not follow their node's version, by <see cref="KeyOf"/>.
@@ -80,7 +80,7 @@ public sealed record UpgradeRecord(UpgradePhase Phase, string From, string To, D
 /// <summary>
 /// A version of a program of the control plane. It may emulate an earlier minor version of 1.x.
 /// </summary>
-public sealed record ProgramBuild(string Version, int? EmulatedMinor)
+internal sealed record ProgramBuild(string Version, int? EmulatedMinor)
 {
     [JsonIgnore]
     public int ServedMinor => EmulatedMinor ?? KubernetesVersion.Parse(Version).Minor;
@@ -92,7 +92,7 @@ public sealed record ProgramBuild(string Version, int? EmulatedMinor)
 }
 
 [JsonConverter(typeof(JsonStringEnumConverter<UpgradePhase>))]
-public enum UpgradePhase
+internal enum UpgradePhase
 {
     /// <summary>Only the control plane has the higher version.</summary>
     Soaking,

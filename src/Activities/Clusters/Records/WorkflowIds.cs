@@ -1,7 +1,7 @@
 namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>The shipped workflows whose runs some steps or the simulator have to recognize.</summary>
-public static class WorkflowIds
+internal static class WorkflowIds
 {
     public const string Apply = "cluster-apply";
     public const string Backup = "cluster-backup";

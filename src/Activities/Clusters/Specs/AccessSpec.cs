@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Masterplan.Activities.Clusters.Specs;
 
-public sealed record AccessSpec
+internal sealed record AccessSpec
 {
     [Description("Networks from which SSH to the nodes is allowed. The default suits only the simulated cloud; "
         + "on Exoscale, write your own address here.")]
@@ -31,7 +31,7 @@ public sealed record AccessSpec
     public OidcSpec Oidc { get; init; } = new();
 }
 
-public sealed record OidcSpec
+internal sealed record OidcSpec
 {
     [Description("The provider's address, as in https://id.example.org. Empty: people have certificates only.")]
     [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]

@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Masterplan.Activities.Clusters.Specs;
 
-public sealed record AddOnsSpec
+internal sealed record AddOnsSpec
 {
     [Description("Cluster DNS.")]
     [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
@@ -50,7 +50,7 @@ public sealed record AddOnsSpec
 }
 
 /// <summary>Images are fields of the spec, so that each cluster keeps its own when a release has newer ones.</summary>
-public sealed record ImagesSpec
+internal sealed record ImagesSpec
 {
     [Description("The sandbox container of every pod.")]
     [OnChange(ChangeEffect.Reconfigures, ChangedBy.AdminUnlessDefault)]

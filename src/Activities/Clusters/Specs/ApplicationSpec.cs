@@ -3,7 +3,7 @@ using System.ComponentModel;
 namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>The fields that the user's own manifests and charts have in common.</summary>
-public abstract record ApplicationSpec : SpecItem
+internal abstract record ApplicationSpec : SpecItem
 {
     internal const string Sync = "sync";
     internal const string Once = "once";
@@ -39,14 +39,14 @@ public abstract record ApplicationSpec : SpecItem
     public override string Identity() => Name;
 }
 
-public sealed record ManifestSpec : ApplicationSpec
+internal sealed record ManifestSpec : ApplicationSpec
 {
     [Description("Kubernetes objects in YAML, instead of url. The values of a Secret are references, as in ${secret:NAME}.")]
     [Multiline]
     public string Content { get; init; } = "";
 }
 
-public sealed record ChartSpec : ApplicationSpec
+internal sealed record ChartSpec : ApplicationSpec
 {
     [Description("The chart's repository, instead of url: https://charts.jetstack.io, or oci://quay.io/jetstack/charts.")]
     public string Repository { get; init; } = "";

@@ -1,6 +1,6 @@
 namespace Masterplan.Activities.Clusters.Specs;
 
-public static class ClusterCost
+internal static class ClusterCost
 {
     /// <summary>Prices are in CHF, without VAT.</summary>
     public const string PricesOf = "August 2026";

@@ -2,7 +2,7 @@ using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Clusters.Specs;
 
-public sealed class ClusterPlan
+internal sealed class ClusterPlan
 {
     /// <summary>Exoscale's limit, from its documentation.</summary>
     public const int InstancesPerAntiAffinityGroup = 8;
@@ -148,7 +148,7 @@ public sealed class ClusterPlan
         pool.AntiAffinity ? $"{Name}-{name}-{1 + ((number - 1) / InstancesPerAntiAffinityGroup)}" : null));
 }
 
-public sealed record PlannedNode(string Name, NodeRole Role, int Number, string PoolName, NodePoolSpec Pool, string? AntiAffinityGroup)
+internal sealed record PlannedNode(string Name, NodeRole Role, int Number, string PoolName, NodePoolSpec Pool, string? AntiAffinityGroup)
 {
     public bool HasPublicAddress => Pool is not WorkersSpec { PublicAddress: false };
 }

@@ -3,7 +3,7 @@ using System.ComponentModel;
 namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>Every member has a default, so an empty file is a complete spec.</summary>
-public sealed record ClusterSpec
+internal sealed record ClusterSpec
 {
     [Description("The cluster's name: lower-case letters, digits and dashes, at most 40 characters. Nodes are called <name>-master-1, "
         + "<name>-worker-1 and so on.")]
@@ -111,7 +111,7 @@ public sealed record ClusterSpec
     ];
 }
 
-public sealed record ArtifactsSpec
+internal sealed record ArtifactsSpec
 {
     public const string OtherRegistries = "_default";
 
@@ -131,7 +131,7 @@ public sealed record ArtifactsSpec
     public IReadOnlyDictionary<string, string> Checksums { get; init; } = new Dictionary<string, string>();
 }
 
-public sealed record BackupSpec
+internal sealed record BackupSpec
 {
     [Description("A backup is taken when the last one is older than this many hours, 0 to 720; 0 takes none by schedule.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
@@ -174,14 +174,14 @@ public sealed record BackupSpec
     public IReadOnlyList<VolumeBackupSpec> Volumes { get; init; } = [new() { Namespace = VolumeBackupSpec.AllNamespaces }];
 }
 
-public sealed record EtcdSpec
+internal sealed record EtcdSpec
 {
     [Description("etcd version as v3.MINOR.PATCH, 3.6 or 3.7; 3.7 needs Kubernetes 1.37 or later.")]
     [OnChange(ChangeEffect.UpdatesNodes, ChangedBy.Operator)]
     public string Version { get; init; } = Pins.Etcd;
 }
 
-public sealed record NetworkSpec
+internal sealed record NetworkSpec
 {
     [Description("The network plugin: flannel or cilium. It cannot be changed for existing clusters.")]
     [OnChange(ChangeEffect.Fixed, ChangedBy.Operator)]
@@ -226,7 +226,7 @@ public sealed record NetworkSpec
     internal string DefaultEncryption() => !IsFlannel() && Private.Length > 0 ? NetworkRules.NoEncryption : NetworkRules.WireGuard;
 }
 
-public sealed record OperatingSystemSpec
+internal sealed record OperatingSystemSpec
 {
     [Description("Flatcar Container Linux version, registered as a custom template when the zone does not have it yet. "
         + "With operatingSystem.pinned, existing nodes get it too.")]

@@ -3,7 +3,7 @@ using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Clusters.Specs;
 
-public static class ClusterSpecReader
+internal static class ClusterSpecReader
 {
     /// <summary>Reads and checks the spec of a new cluster. <see cref="StoredSpec"/> reads that of an existing one.</summary>
     public static ClusterSpec Read(string yaml, string name)

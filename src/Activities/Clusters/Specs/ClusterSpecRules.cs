@@ -4,7 +4,7 @@ using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Clusters.Specs;
 
-public static class ClusterSpecRules
+internal static class ClusterSpecRules
 {
     /// <summary>Kubernetes supports no larger cluster.</summary>
     private const int MostWorkers = 5000;

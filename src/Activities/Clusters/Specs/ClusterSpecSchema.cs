@@ -5,7 +5,7 @@ using System.Reflection;
 
 namespace Masterplan.Activities.Clusters.Specs;
 
-public static class ClusterSpecSchema
+internal static class ClusterSpecSchema
 {
     private static readonly ConcurrentDictionary<Type, PropertyInfo[]> MembersByType = new();
 

@@ -3,7 +3,7 @@ using System.ComponentModel;
 namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>The user's own settings of a component that runs as a static pod.</summary>
-public sealed record ComponentSpec
+internal sealed record ComponentSpec
 {
     [Description("More flags, as in event-ttl: 2h. Flags that Masterplan owns are refused.")]
     [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
@@ -22,7 +22,7 @@ public sealed record ComponentSpec
     public bool IsEmpty() => Flags.Count + FeatureGates.Count + Files.Count == 0;
 }
 
-public sealed record FileSpec : SpecItem
+internal sealed record FileSpec : SpecItem
 {
     [Description("The absolute path, below /etc, /opt, /srv or /var.")]
     public string Path { get; init; } = "";
@@ -39,4 +39,4 @@ public sealed record FileSpec : SpecItem
 
 /// <summary>A map of names and values for another program. Its values may contain commas, and none is left out for being empty.</summary>
 [AttributeUsage(AttributeTargets.Property)]
-public sealed class SettingAttribute : Attribute;
+internal sealed class SettingAttribute : Attribute;

@@ -5,7 +5,7 @@ using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Clusters.Specs;
 
-public sealed record FirewallRuleSpec : SpecItem
+internal sealed record FirewallRuleSpec : SpecItem
 {
     [Description("The nodes whose ports are opened: workers, masters or all.")]
     public string Nodes { get; init; } = "workers";

@@ -4,7 +4,7 @@ using Masterplan.Activities.Workflows.Steps;
 namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>Checks the spec's health checks and its fields for automatic patches.</summary>
-public static partial class HealthRules
+internal static partial class HealthRules
 {
     private const int MostChecks = 50;
 

@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Masterplan.Activities.Clusters.Specs;
 
-public sealed record HealthSpec
+internal sealed record HealthSpec
 {
     [Description("How many minutes health is watched after an automatic patch, 1 to 1440.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
@@ -30,7 +30,7 @@ public sealed record HealthSpec
 }
 
 /// <summary>The fields that the user's own health checks have in common.</summary>
-public abstract record HealthCheckSpec : SpecItem
+internal abstract record HealthCheckSpec : SpecItem
 {
     [Description("A name that no other check has: at most 30 lower-case letters, digits and dashes.")]
     public string Name { get; init; } = "";
@@ -38,7 +38,7 @@ public abstract record HealthCheckSpec : SpecItem
     public override string Identity() => Name;
 }
 
-public abstract record RequestCheckSpec : HealthCheckSpec
+internal abstract record RequestCheckSpec : HealthCheckSpec
 {
     [Description("An http or https address. A Service, as in http://NAME.NAMESPACE.svc:8080, is reached through the API server.")]
     public string Url { get; init; } = "";
@@ -47,7 +47,7 @@ public abstract record RequestCheckSpec : HealthCheckSpec
     public string Authorization { get; init; } = "";
 }
 
-public sealed record HttpCheckSpec : RequestCheckSpec
+internal sealed record HttpCheckSpec : RequestCheckSpec
 {
     [Description("The status that the answer must have. 0 accepts 200 to 299. Redirects are not followed.")]
     public int Status { get; init; }
@@ -56,7 +56,7 @@ public sealed record HttpCheckSpec : RequestCheckSpec
     public string Contains { get; init; } = "";
 }
 
-public sealed record PrometheusCheckSpec : RequestCheckSpec
+internal sealed record PrometheusCheckSpec : RequestCheckSpec
 {
     [Description("An instant query in PromQL. It is sent to /api/v1/query below url.")]
     [Multiline]
@@ -73,7 +73,7 @@ public sealed record PrometheusCheckSpec : RequestCheckSpec
         double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) && double.IsFinite(number) ? number : null;
 }
 
-public sealed record JobCheckSpec : HealthCheckSpec
+internal sealed record JobCheckSpec : HealthCheckSpec
 {
     [Description("An existing namespace, in which the Job runs.")]
     public string Namespace { get; init; } = "default";

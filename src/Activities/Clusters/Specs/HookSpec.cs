@@ -3,7 +3,7 @@ using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Clusters.Specs;
 
-public sealed record HookSpec : SpecItem
+internal sealed record HookSpec : SpecItem
 {
     [Description("A name that no other hook has: at most 30 lower-case letters, digits and dashes.")]
     public string Name { get; init; } = "";

@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Masterplan.Activities.Clusters.Specs;
 
-public sealed record KubernetesSpec
+internal sealed record KubernetesSpec
 {
     public const string Off = "off";
     public const string Patch = "patch";

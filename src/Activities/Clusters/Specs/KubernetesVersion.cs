@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Masterplan.Activities.Clusters.Specs;
 
-public readonly record struct KubernetesVersion(int Major, int Minor, int Patch) : IComparable<KubernetesVersion>
+internal readonly record struct KubernetesVersion(int Major, int Minor, int Patch) : IComparable<KubernetesVersion>
 {
     private static readonly Regex Pattern = new(@"^v([0-9]{1,4})\.([0-9]{1,4})\.([0-9]{1,4})\z");
 
@@ -32,7 +32,7 @@ public readonly record struct KubernetesVersion(int Major, int Minor, int Patch)
 }
 
 /// <summary>As of January 2027.</summary>
-public static class SupportedVersions
+internal static class SupportedVersions
 {
     /// <summary>Support of 1.35 ends in February 2027.</summary>
     public const int OldestNewMinor = 36;

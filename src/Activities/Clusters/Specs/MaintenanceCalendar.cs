@@ -4,7 +4,7 @@ using Masterplan.Activities.Workflows.Steps;
 namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>The weekdays of windows, and the dates of freezes.</summary>
-public static partial class MaintenanceCalendar
+internal static partial class MaintenanceCalendar
 {
     private const int MostFreezes = 100;
     private const int LongestFreeze = 366;

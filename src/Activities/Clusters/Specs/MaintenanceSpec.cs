@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Masterplan.Activities.Clusters.Specs;
 
-public sealed record MaintenanceSpec
+internal sealed record MaintenanceSpec
 {
     [Description("The time zone of the windows and freezes, as in Europe/Zurich.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
@@ -37,7 +37,7 @@ public sealed record MaintenanceSpec
     public int ExtraReplicaMinutes { get; init; } = 5;
 }
 
-public sealed record MaintenanceWindowSpec
+internal sealed record MaintenanceWindowSpec
 {
     [Description("The weekdays on which the window opens, as in Sat or Mon-Thu. Empty: every day.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]

@@ -1,6 +1,6 @@
 namespace Masterplan.Activities.Clusters.Specs;
 
-public readonly record struct MaintenanceWindow(DateTimeOffset Opens, DateTimeOffset Closes)
+internal readonly record struct MaintenanceWindow(DateTimeOffset Opens, DateTimeOffset Closes)
 {
     public static MaintenanceWindow? Open(MaintenanceSpec spec, NodeRole role, DateTimeOffset now) =>
         Since(spec, role, now).First(window => now < window.Closes) is var first && first.Opens <= now ? first : null;

@@ -1,7 +1,7 @@
 namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>Finds the field, command or option that a misspelt word means.</summary>
-public static class NearestName
+internal static class NearestName
 {
     private const int LongestWord = 40;
 

@@ -1,7 +1,7 @@
 namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>A field that a cluster's spec does not name, and for which a new cluster would get another value.</summary>
-public sealed record NewerDefault(string Field, string Current, string Default, bool IsAdoptable)
+internal sealed record NewerDefault(string Field, string Current, string Default, bool IsAdoptable)
 {
     /// <summary>What adopting it would bring, where the values alone do not say so.</summary>
     public IReadOnlyList<string> Effects => Field switch

@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Masterplan.Activities.Clusters.Specs;
 
-public record NodePoolSpec
+internal record NodePoolSpec
 {
     [Description("How many nodes.")]
     [OnChange(ChangeEffect.AddsNodes, ChangedBy.Operator)]
@@ -60,7 +60,7 @@ public record NodePoolSpec
     public string FullInstanceType() => InstanceType.Contains('.') ? InstanceType : $"standard.{InstanceType}";
 }
 
-public record WorkersSpec : NodePoolSpec
+internal record WorkersSpec : NodePoolSpec
 {
     [Description("Worker numbers to leave unused. `worker-remove --node` adds those of the workers that it removes.")]
     [OnChange(ChangeEffect.AddsNodes, ChangedBy.Operator)]
@@ -76,7 +76,7 @@ public record WorkersSpec : NodePoolSpec
     internal long LargestSize() => Math.Max(Count, Autoscale.Max);
 }
 
-public sealed record AutoscaleSpec
+internal sealed record AutoscaleSpec
 {
     [Description("The lowest number of workers.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
@@ -89,7 +89,7 @@ public sealed record AutoscaleSpec
     public bool IsOn() => Max > 0;
 }
 
-public sealed record WorkerPoolSpec : WorkersSpec
+internal sealed record WorkerPoolSpec : WorkersSpec
 {
     public WorkerPoolSpec() => (Count, InstanceType, DiskGib) = (1, "standard.large", 100);
 

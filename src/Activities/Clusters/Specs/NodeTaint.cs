@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Masterplan.Activities.Clusters.Specs;
 
-public sealed record NodeTaint(string Key, string Value, string Effect)
+internal sealed record NodeTaint(string Key, string Value, string Effect)
 {
     private static readonly Regex Pattern = new(@"^(?<key>[^=:]+)(=(?<value>[^=:]*))?:(?<effect>NoSchedule|PreferNoSchedule|NoExecute)\z");
     private static readonly Regex KeyPattern =

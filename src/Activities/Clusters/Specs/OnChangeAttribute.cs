@@ -2,7 +2,7 @@ namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>The rules of a spec field: what a change does to an existing cluster, and who may make it. Every field has them.</summary>
 [AttributeUsage(AttributeTargets.Property)]
-public sealed class OnChangeAttribute(ChangeEffect effect, ChangedBy changedBy) : Attribute
+internal sealed class OnChangeAttribute(ChangeEffect effect, ChangedBy changedBy) : Attribute
 {
     public ChangeEffect Effect => effect;
 
@@ -23,7 +23,7 @@ public sealed class OnChangeAttribute(ChangeEffect effect, ChangedBy changedBy) 
     };
 }
 
-public enum ChangeEffect
+internal enum ChangeEffect
 {
     Fixed,
     FixedForExistingNodes,
@@ -36,7 +36,7 @@ public enum ChangeEffect
     Reconfigures,
 }
 
-public enum ChangedBy
+internal enum ChangedBy
 {
     Operator,
 

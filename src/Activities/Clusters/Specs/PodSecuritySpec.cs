@@ -4,7 +4,7 @@ using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Clusters.Specs;
 
-public sealed partial record PodSecuritySpec
+internal sealed partial record PodSecuritySpec
 {
     private static readonly string[] OfAddOns = ["kube-system", "nginx-ingress"];
 

@@ -1,7 +1,7 @@
 namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>The values of fields that a cluster's record lacks, because an earlier release wrote it.</summary>
-public static class ReleasedDefaults
+internal static class ReleasedDefaults
 {
     /// <summary>Where the defaults of format 0 differ from those of format 1.</summary>
     private const string Format0 = """

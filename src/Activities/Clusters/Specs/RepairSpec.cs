@@ -3,7 +3,7 @@ using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Clusters.Specs;
 
-public sealed record RepairSpec
+internal sealed record RepairSpec
 {
     [Description("Repair workers that stay NotReady: restart the kubelet, then reboot, then replace the machine with its disk.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]

@@ -1,7 +1,7 @@
 namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>A spec that is ready to be stored: the user's text, the value of every field, and these values as they are stored.</summary>
-public sealed record ResolvedSpec(string Yaml, ClusterSpec Spec, string Resolved)
+internal sealed record ResolvedSpec(string Yaml, ClusterSpec Spec, string Resolved)
 {
     /// <summary>Checks the text, and completes it with the defaults of this release.</summary>
     public static ResolvedSpec OfNewCluster(string yaml, string name)

@@ -2,7 +2,7 @@ using Masterplan.Activities.Clusters.Records;
 
 namespace Masterplan.Activities.Clusters.Specs;
 
-public static class ResourceKinds
+internal static class ResourceKinds
 {
     public const string Template = "template";
     public const string SshKey = "ssh-key";

@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>Manifests, the values of charts and health checks name a stored secret as ${secret:NAME}.</summary>
-public static partial class SecretReferences
+internal static partial class SecretReferences
 {
     private const string Start = "${secret:";
 

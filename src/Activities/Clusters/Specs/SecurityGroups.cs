@@ -120,22 +120,22 @@ internal static class SecurityGroups
         });
 }
 
-public enum NodeRole
+internal enum NodeRole
 {
     Master,
     Worker,
 }
 
-public sealed record PlannedGroup(string Name, NodeRole Role, IReadOnlyList<PlannedRule> Rules);
+internal sealed record PlannedGroup(string Name, NodeRole Role, IReadOnlyList<PlannedRule> Rules);
 
 /// <summary>Exactly one of <paramref name="Network"/> and <paramref name="SourceGroup"/> is set.</summary>
-public sealed record PlannedRule(string Description, string Protocol, int? StartPort, int? EndPort, string? Network = null,
+internal sealed record PlannedRule(string Description, string Protocol, int? StartPort, int? EndPort, string? Network = null,
     string? SourceGroup = null)
 {
     internal bool IsEgress { get; init; }
 }
 
-public static class ServiceNetwork
+internal static class ServiceNetwork
 {
     public static string ApiServerAddress(string cidr) => Address(cidr, 1);
 

@@ -6,7 +6,7 @@ internal sealed record FieldChange(string Path, string? From, string? To)
     public override string ToString() => $"{Path}: {From ?? "(none)"} -> {To ?? "(none)"}";
 }
 
-public static class SpecChanges
+internal static class SpecChanges
 {
     /// <summary>The Kubernetes version is left out, because only an upgrade changes it.</summary>
     public static IReadOnlyList<string> Between(ClusterSpec current, ClusterSpec desired) =>

@@ -3,7 +3,7 @@ using Masterplan.Activities.Workflows.Steps;
 namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>Everything else stays as it was written, comments included.</summary>
-public static class SpecEditor
+internal static class SpecEditor
 {
     public static string WithWorkers(string yaml, int count, string? pool = null) => With(yaml, [Count(pool, count)]);
 

@@ -3,7 +3,7 @@ using System.Collections;
 namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>An item of a list in a spec, such as a firewall rule. The list counts as one field, and has the rules for a change.</summary>
-public abstract record SpecItem
+internal abstract record SpecItem
 {
     /// <summary>Names the item in the list of changes.</summary>
     public abstract string Identity();

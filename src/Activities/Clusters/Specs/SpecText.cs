@@ -5,7 +5,7 @@ using Masterplan.Activities.Workflows.Steps;
 namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>Turns a file, as editors and shells save it, into text that a YAML parser reads.</summary>
-public static partial class SpecText
+internal static partial class SpecText
 {
     internal const char ByteOrderMark = '\uFEFF';
 

@@ -5,7 +5,7 @@ namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>A mapping of any shape that another program reads, such as a chart's values. Its scalars keep their types.</summary>
 [JsonConverter(typeof(Converter))]
-public sealed partial record SpecTree
+internal sealed partial record SpecTree
 {
     private readonly string _json;
 

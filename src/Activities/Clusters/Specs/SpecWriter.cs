@@ -4,7 +4,7 @@ using YamlDotNet.Serialization;
 
 namespace Masterplan.Activities.Clusters.Specs;
 
-public static class SpecWriter
+internal static class SpecWriter
 {
     private static readonly ISerializer Serializer =
         new SerializerBuilder().WithQuotingNecessaryStrings(quoteYaml1_1Strings: true).WithIndentedSequences().DisableAliases().Build();

@@ -6,7 +6,7 @@ namespace Masterplan.Activities.Clusters.Specs;
 /// The spec of an existing cluster: the user's text, completed with the values that the cluster got. Reading checks no rule and never
 /// throws, so that no release can lock out a cluster.
 /// </summary>
-public sealed class StoredSpec
+internal sealed class StoredSpec
 {
     private readonly string _cluster;
     private readonly string _original;

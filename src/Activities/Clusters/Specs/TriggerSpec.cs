@@ -4,7 +4,7 @@ using Cronos;
 
 namespace Masterplan.Activities.Clusters.Specs;
 
-public sealed record TriggerSpec : SpecItem
+internal sealed record TriggerSpec : SpecItem
 {
     [Description("A name that no other trigger has: at most 30 lower-case letters, digits and dashes.")]
     public string Name { get; init; } = "";

@@ -3,7 +3,7 @@ using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Clusters.Specs;
 
-public sealed record VolumeBackupSpec : SpecItem
+internal sealed record VolumeBackupSpec : SpecItem
 {
     internal const string AllNamespaces = "*";
 

@@ -62,7 +62,7 @@ public sealed class DefragmentEtcd : ClusterActivity, IPreviewed, IOnlyChanges
     }
 }
 
-public static class Defragmentation
+internal static class Defragmentation
 {
     private const string NoSpace = "NOSPACE";
 

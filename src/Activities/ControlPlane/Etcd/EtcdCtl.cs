@@ -7,7 +7,7 @@ using Masterplan.Activities.Workflows.Steps;
 namespace Masterplan.Activities.ControlPlane.Etcd;
 
 /// <summary>Only nodes may connect to etcd, so etcdctl runs on a master.</summary>
-public sealed class EtcdCtl(INode node, EtcdCluster cluster, IReadOnlyList<KeyValuePair<string, string>> masters)
+internal sealed class EtcdCtl(INode node, EtcdCluster cluster, IReadOnlyList<KeyValuePair<string, string>> masters)
 {
     private static readonly string[] Status = ["endpoint", "status", "-w", "json", "--command-timeout=4s"];
     private static readonly string[] MemberList = ["member", "list", "-w", "json", "--command-timeout=4s"];
@@ -208,14 +208,14 @@ public sealed class EtcdCtl(INode node, EtcdCluster cluster, IReadOnlyList<KeyVa
     }
 }
 
-public sealed class EtcdException(string message, bool isTransient, Exception? inner = null)
+internal sealed class EtcdException(string message, bool isTransient, Exception? inner = null)
     : MasterplanException(message, isTransient, inner, exitCode: 6)
 {
     private protected override Cause UsualCause => new Cause.EtcdUnhealthy();
 }
 
 // A member that has never started has its peer address as name. Status is null if it did not answer. The id is hexadecimal, as in etcdctl.
-public sealed record EtcdMember(string Name, bool IsLearner, EtcdMemberStatus? Status, string Id = "", string PeerUrl = "")
+internal sealed record EtcdMember(string Name, bool IsLearner, EtcdMemberStatus? Status, string Id = "", string PeerUrl = "")
 {
     public bool HasStarted => Name != PeerUrl;
 }

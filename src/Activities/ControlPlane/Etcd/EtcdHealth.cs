@@ -71,7 +71,7 @@ internal static class EtcdObserver
 }
 
 // A member may be taken away only if all are healthy. Summary is for people; Size is in bytes.
-public sealed record EtcdHealth(bool HasQuorum, bool AllHealthy, string Summary, long Size, string? Leader)
+internal sealed record EtcdHealth(bool HasQuorum, bool AllHealthy, string Summary, long Size, string? Leader)
 {
     /// <summary>Bytes: four fifths of the quota.</summary>
     public const long NearlyFull = EtcdCluster.Quota / 5 * 4;
@@ -93,7 +93,7 @@ public sealed record EtcdHealth(bool HasQuorum, bool AllHealthy, string Summary,
 }
 
 /// <summary>The rule of the majority is kubeadm's.</summary>
-public static class EtcdVerdict
+internal static class EtcdVerdict
 {
     /// <summary>Log entries between received and applied.</summary>
     private const long MaximumLag = 1000;
@@ -182,7 +182,7 @@ public static class EtcdVerdict
 }
 
 // Sizes are in bytes. What is not in use is free again after a defragmentation.
-public sealed record EtcdMemberStatus(
+internal sealed record EtcdMemberStatus(
     string ClusterId, string MemberId, string Leader, long RaftTerm, long RaftIndex, long RaftAppliedIndex, string Version,
     IReadOnlyList<string> Errors,
     long Size = 0, long SizeInUse = 0)
@@ -190,4 +190,4 @@ public sealed record EtcdMemberStatus(
     public long Revision { get; init; }
 }
 
-public sealed record EtcdObservation(IReadOnlyList<EtcdMember> Members, bool LinearizableRead, IReadOnlyList<string> Alarms);
+internal sealed record EtcdObservation(IReadOnlyList<EtcdMember> Members, bool LinearizableRead, IReadOnlyList<string> Alarms);

@@ -214,7 +214,7 @@ public sealed class JoinEtcd : NodeActivity, IPreviewed, IOnlyChanges
     }
 }
 
-public abstract record EtcdJoin
+internal abstract record EtcdJoin
 {
     private EtcdJoin()
     {

@@ -4,7 +4,7 @@ using Masterplan.Activities.Workflows.Steps;
 namespace Masterplan.Activities.ControlPlane.Masters;
 
 /// <summary>The masters with the highest numbers leave.</summary>
-public sealed record MasterRemoval(IReadOnlyList<string> Staying, IReadOnlyList<string> Leaving)
+internal sealed record MasterRemoval(IReadOnlyList<string> Staying, IReadOnlyList<string> Leaving)
 {
     public static MasterRemoval Of(ClusterPlan plan, int? masters)
     {

@@ -12,7 +12,7 @@ public abstract class MasterRemovalActivity : ClusterActivity
     protected override Task<Progress> AttemptAsync(ClusterScope scope) =>
         AttemptAsync(scope, MasterRemoval.Of(scope.Plan, scope.Context.Get(Masters)));
 
-    protected abstract Task<Progress> AttemptAsync(ClusterScope scope, MasterRemoval masters);
+    private protected abstract Task<Progress> AttemptAsync(ClusterScope scope, MasterRemoval masters);
 }
 
 [Activity("Masterplan", "Clusters",
@@ -29,7 +29,7 @@ public sealed class PlanMasterRemoval : MasterRemovalActivity, IPreviewed
     [Output(DisplayName = "Workers", Description = "The workers' names.")]
     public Output<ICollection<string>> WorkerNames { get; set; } = default!;
 
-    protected override Task<Progress> AttemptAsync(ClusterScope scope, MasterRemoval masters)
+    private protected override Task<Progress> AttemptAsync(ClusterScope scope, MasterRemoval masters)
     {
         scope.Context.Set(Staying, masters.Staying.ToList());
         scope.Context.Set(Leaving, masters.Leaving.ToList());

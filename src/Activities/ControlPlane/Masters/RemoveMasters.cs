@@ -15,7 +15,7 @@ namespace Masterplan.Activities.ControlPlane.Masters;
     DisplayName = "Remove masters")]
 public sealed class RemoveMasters : MasterRemovalActivity, IPreviewed, IOnlyChanges
 {
-    protected override async Task<Progress> AttemptAsync(ClusterScope scope, MasterRemoval masters)
+    private protected override async Task<Progress> AttemptAsync(ClusterScope scope, MasterRemoval masters)
     {
         if (masters.Leaving.Count == 0)
             return Progress.Done;

@@ -12,7 +12,7 @@ namespace Masterplan.Activities.ControlPlane.Masters;
     DisplayName = "Wait for staying masters")]
 public sealed class WaitForStayingMasters : MasterRemovalActivity, IPreviewed, ISafeguard
 {
-    protected override async Task<Progress> AttemptAsync(ClusterScope scope, MasterRemoval masters)
+    private protected override async Task<Progress> AttemptAsync(ClusterScope scope, MasterRemoval masters)
     {
         await using var node = await scope.OpenAsync(masters.Staying[0]);
         foreach (var cluster in EtcdCluster.All)

@@ -4,7 +4,7 @@ using Masterplan.Activities.Workflows.Steps;
 namespace Masterplan.Activities.Health.Notifications;
 
 /// <summary>The content of a notification.</summary>
-public sealed record Notice(string Subject, string Message)
+internal sealed record Notice(string Subject, string Message)
 {
     private const int LongestSubject = 200;
     private const int LongestMessage = 3_000;
@@ -46,7 +46,7 @@ public sealed record Notice(string Subject, string Message)
     }
 }
 
-public enum NoticeKind
+internal enum NoticeKind
 {
     /// <summary>Something has happened, and needs no second message.</summary>
     Event,

@@ -6,7 +6,7 @@ using Masterplan.Activities.Workflows.Steps;
 namespace Masterplan.Activities.Health.Notifications;
 
 /// <summary>A receiver of all notifications. Its address is a secret, because it often contains a token or a password.</summary>
-public sealed partial record NotificationChannel(string Name, string Kind, string Address)
+internal sealed partial record NotificationChannel(string Name, string Kind, string Address)
 {
     public const string Webhook = "webhook";
     public const string Slack = "slack";
@@ -79,7 +79,7 @@ public sealed partial record NotificationChannel(string Name, string Kind, strin
     }
 }
 
-public sealed class NotificationChannels(ISecretStore store)
+internal sealed class NotificationChannels(ISecretStore store)
 {
     private const string Folder = "notifications/";
 
@@ -109,14 +109,14 @@ public sealed class NotificationChannels(ISecretStore store)
     }
 }
 
-public interface INotificationSender
+internal interface INotificationSender
 {
     /// <summary>Throws <see cref="NotificationException"/>.</summary>
     Task SendAsync(NotificationChannel channel, Notice notice, CancellationToken cancellationToken);
 }
 
 /// <summary>The message never contains a channel's address.</summary>
-public sealed class NotificationException(string message) : MasterplanException(message, isTransient: true, exitCode: 1)
+internal sealed class NotificationException(string message) : MasterplanException(message, isTransient: true, exitCode: 1)
 {
     private protected override Cause UsualCause => new Cause.NotificationFails();
 }

@@ -4,7 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Masterplan.Activities.Health.Notifications;
 
 /// <summary>Stores notifications before it sends them, so that neither a crash nor a receiver's outage loses one.</summary>
-public sealed class Notifier(
+internal sealed class Notifier(
     IServiceProvider services, IDbContextFactory<ClusterDatabase> databases, NotificationChannels channels, TimeProvider clock)
 {
     private const string Document = "notifications";
@@ -117,7 +117,7 @@ public sealed class Notifier(
     }
 }
 
-public sealed record NotificationState(IReadOnlyList<Notice> Open, IReadOnlyList<UnsentNotices> Unsent);
+internal sealed record NotificationState(IReadOnlyList<Notice> Open, IReadOnlyList<UnsentNotices> Unsent);
 
 /// <summary>The error is that of the last attempt, or null before the first.</summary>
-public sealed record UnsentNotices(string Channel, int Count, string? Error);
+internal sealed record UnsentNotices(string Channel, int Count, string? Error);

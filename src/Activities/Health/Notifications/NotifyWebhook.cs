@@ -38,7 +38,7 @@ public sealed class NotifyWebhook : DurableActivity
     }
 }
 
-public interface IWebhookSender
+internal interface IWebhookSender
 {
     /// <summary>Sends the key as the header Idempotency-Key. Completes when the answer is 2xx.</summary>
     Task SendAsync(Uri url, string key, string body, CancellationToken cancellationToken);

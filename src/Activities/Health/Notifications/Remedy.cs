@@ -6,7 +6,7 @@ namespace Masterplan.Activities.Health.Notifications;
 /// One way out of a problem, as data beside its text. If the case <c>When</c> applies, a person does the work <c>ByHand</c>, or runs the
 /// commands in their order. A command is the arguments of <c>masterplan</c>. Words in capitals, such as MASTER, are the person's to fill.
 /// </summary>
-public sealed record Remedy(string When, string? ByHand, IReadOnlyList<IReadOnlyList<string>> Commands)
+internal sealed record Remedy(string When, string? ByHand, IReadOnlyList<IReadOnlyList<string>> Commands)
 {
     [Description("no earlier remedy with commands applies")]
     public const string Always = "always";

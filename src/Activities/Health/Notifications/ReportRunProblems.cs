@@ -15,7 +15,7 @@ public sealed class ReportRunProblems : DurableActivity
 }
 
 /// <summary>Raises and resolves problems at the <see cref="Notifier"/>.</summary>
-public interface IProblemReports
+internal interface IProblemReports
 {
     Task OfRunsAsync(CancellationToken cancellationToken);
 

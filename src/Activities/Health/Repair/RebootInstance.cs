@@ -20,7 +20,7 @@ public sealed class RebootInstance : CloudNodeActivity, IPreviewed
     [Output(DisplayName = "Rebooted", Description = "Whether the machine is booting.")]
     public Output<bool> Rebooted { get; set; } = default!;
 
-    protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node)
+    private protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node)
     {
         var worker = new BrokenWorker(scope, node.Name);
         var instance = await worker.FindInstanceAsync();

@@ -58,10 +58,10 @@ public sealed class SaveJournal : NodeActivity, IMayFail
     }
 }
 
-public sealed record SavedJournal(string Node, string Run, DateTimeOffset At, IReadOnlyList<NodeLog> Logs);
+internal sealed record SavedJournal(string Node, string Run, DateTimeOffset At, IReadOnlyList<NodeLog> Logs);
 
 /// <summary>The journals of a cluster's latest repairs.</summary>
-public sealed class SavedJournals(IDbContextFactory<ClusterDatabase> databases)
+internal sealed class SavedJournals(IDbContextFactory<ClusterDatabase> databases)
 {
     private const int Kept = 10;
 

@@ -10,7 +10,7 @@ namespace Masterplan.Activities.Health.Repair;
 [Needs(Need.Worker)]
 public sealed class StopInstance : CloudNodeActivity, IPreviewed, IDisruptsNode
 {
-    protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node) =>
+    private protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node) =>
         await new BrokenWorker(scope, node.Name).FindInstanceAsync() switch
         {
             null or { State: InstanceState.Stopped } => CloudStep.Settled,

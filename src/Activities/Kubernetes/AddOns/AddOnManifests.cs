@@ -3,7 +3,7 @@ using Masterplan.Activities.Clusters.Specs;
 namespace Masterplan.Activities.Kubernetes.AddOns;
 
 /// <summary>The add-ons by name, for other assemblies. A new add-on needs no constant here.</summary>
-public static class AddOnManifests
+internal static class AddOnManifests
 {
     public const string Access = "access";
     public const string Cilium = "cilium";

@@ -3,7 +3,7 @@ using Masterplan.Activities.Nodes.Artifacts;
 
 namespace Masterplan.Activities.Kubernetes.AddOns;
 
-public sealed record ClusterArtifacts(IReadOnlyList<string> Binaries, IReadOnlyList<string> Images)
+internal sealed record ClusterArtifacts(IReadOnlyList<string> Binaries, IReadOnlyList<string> Images)
 {
     private static readonly string[] Components =
         ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy"];

@@ -24,7 +24,7 @@ public sealed class ApplyManifestsAndCharts : ClusterActivity, IPreviewed, IOnly
 }
 
 /// <summary>A manifest or chart could not be applied.</summary>
-public sealed class ApplicationFailedException(string message, bool isTransient) : MasterplanException(message, isTransient, exitCode: 7)
+internal sealed class ApplicationFailedException(string message, bool isTransient) : MasterplanException(message, isTransient, exitCode: 7)
 {
     private protected override Cause UsualCause => new Cause.ApplicationFails();
 }

@@ -7,7 +7,7 @@ namespace Masterplan.Activities.Kubernetes.Ingress;
 // Exoscale sends the traffic of a managed elastic IP to the workers' own addresses. kube-proxy accepts it
 // there for a second Service with the same pods, whose status lists these addresses.
 // So all Services share the workers' ports.
-public static class ExposedServices
+internal static class ExposedServices
 {
     private const string Class = "masterplan/workers";
     private const string Suffix = "-workers";
@@ -272,7 +272,7 @@ public static class ExposedServices
 }
 
 /// <summary>The companion is the existing Service NAME-workers, which may be a user's own.</summary>
-public sealed record ExposedService(JsonObject Live, JsonObject? Companion = null)
+internal sealed record ExposedService(JsonObject Live, JsonObject? Companion = null)
 {
     /// <summary>
     /// Why it is not published, or null. A refused Service keeps an elastic IP that it already has.
@@ -295,7 +295,7 @@ public sealed record ExposedService(JsonObject Live, JsonObject? Companion = nul
         int.Parse(Ports.First(port => port.EndsWith("/tcp", StringComparison.Ordinal)).Split('/')[0]);
 }
 
-public sealed record ServiceChange(string Path, JsonObject? Content, bool IsStatus = false)
+internal sealed record ServiceChange(string Path, JsonObject? Content, bool IsStatus = false)
 {
     private static readonly string[] StatusOnly = ["status"];
 

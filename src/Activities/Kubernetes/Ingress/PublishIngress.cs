@@ -18,7 +18,7 @@ public sealed class PublishIngress : CloudActivity, IPreviewed
     /// <summary>A repair must not wait for good. The health check keeps requests from a worker that cannot serve them.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
-    protected override async Task<CloudStep> NextAsync(ClusterScope scope)
+    private protected override async Task<CloudStep> NextAsync(ClusterScope scope)
     {
         if (await IngressAddress.EntryAsync(scope) is null)
             return CloudStep.Settled;

@@ -15,7 +15,7 @@ namespace Masterplan.Activities.Kubernetes.Ingress;
     DisplayName = "Publish services")]
 public sealed class PublishServices : CloudActivity, IPreviewed
 {
-    protected override Task<CloudStep> NextAsync(ClusterScope scope) => AdvanceAsync(scope);
+    private protected override Task<CloudStep> NextAsync(ClusterScope scope) => AdvanceAsync(scope);
 
     /// <summary>The manifests of the same run may bring Services, and those are younger than all present ones.</summary>
     async Task IPreviewed.PreviewAsync(ClusterScope scope)

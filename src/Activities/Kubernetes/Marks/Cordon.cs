@@ -4,7 +4,7 @@ using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Kubernetes.Marks;
 
-public static class Cordon
+internal static class Cordon
 {
     public const string Annotation = "masterplan/cordoned-by";
 

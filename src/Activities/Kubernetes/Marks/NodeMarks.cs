@@ -3,7 +3,7 @@ using Masterplan.Activities.Clusters.Specs;
 
 namespace Masterplan.Activities.Kubernetes.Marks;
 
-public static class NodeMarks
+internal static class NodeMarks
 {
     /// <summary>
     /// Lists the labels and taints that the spec gave to a node: only those may be removed.

@@ -3,7 +3,7 @@ using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Kubernetes.Workloads;
 
-public static class DrainPlan
+internal static class DrainPlan
 {
     private const string MirrorAnnotation = "kubernetes.io/config.mirror";
 

@@ -3,7 +3,7 @@ using Masterplan.Activities.Nodes.Files;
 
 namespace Masterplan.Activities.Nodes.Artifacts;
 
-public static class NodeArtifacts
+internal static class NodeArtifacts
 {
     public const string UnpackUnit = "masterplan-unpack.service";
 

@@ -5,7 +5,7 @@ using Masterplan.Activities.Workflows.Steps;
 namespace Masterplan.Activities.Nodes.Artifacts;
 
 /// <summary>Downloads a manifest or a chart's archive, and compares it with the checksum in the spec.</summary>
-public sealed class PinnedDownloads(HttpMessageHandler connection) : IDisposable
+internal sealed class PinnedDownloads(HttpMessageHandler connection) : IDisposable
 {
     private const int MostBytes = 32 << 20;
 

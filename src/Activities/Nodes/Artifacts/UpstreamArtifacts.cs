@@ -7,7 +7,7 @@ using Masterplan.Activities.Nodes.Connections;
 
 namespace Masterplan.Activities.Nodes.Artifacts;
 
-public sealed class UpstreamArtifacts(HttpClient http) : IArtifactSource
+internal sealed class UpstreamArtifacts(HttpClient http) : IArtifactSource
 {
     private static readonly Regex Md5Line = new(@"# MD5 HASH\s+([0-9a-fA-F]{32})");
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
@@ -104,7 +104,7 @@ public sealed class UpstreamArtifacts(HttpClient http) : IArtifactSource
 }
 
 /// <summary>Checksums that the spec does not contain are pinned at first use.</summary>
-public sealed class ArtifactPins(IDbContextFactory<ClusterDatabase> databases, IArtifactSource source)
+internal sealed class ArtifactPins(IDbContextFactory<ClusterDatabase> databases, IArtifactSource source)
 {
     private readonly SharedDownloads _downloads = new(source, TimeProvider.System);
 
@@ -145,7 +145,7 @@ public sealed class ArtifactPins(IDbContextFactory<ClusterDatabase> databases, I
             .ToDictionaryAsync(row => row.Url, row => row.Checksum, StringComparer.Ordinal, cancellationToken), cancellationToken);
 }
 
-public interface IArtifactSource
+internal interface IArtifactSource
 {
     /// <summary>Checked against upstream's checksum file, if there is one.</summary>
     Task<string> Sha512Async(string url, CancellationToken cancellationToken = default);
@@ -167,4 +167,4 @@ public interface IArtifactSource
 }
 
 /// <summary>The time is null if the server does not report it.</summary>
-public sealed record PublishedFile(DateTimeOffset? ModifiedAt);
+internal sealed record PublishedFile(DateTimeOffset? ModifiedAt);

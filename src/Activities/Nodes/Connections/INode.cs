@@ -5,7 +5,7 @@ namespace Masterplan.Activities.Nodes.Connections;
 /// <summary>
 /// Every read and change of a node goes through these calls. Lost connections and timeouts are transient.
 /// </summary>
-public interface INode : IAsyncDisposable
+internal interface INode : IAsyncDisposable
 {
     string Name { get; }
 
@@ -41,7 +41,7 @@ public interface INode : IAsyncDisposable
         Task.FromResult<string?>(null);
 }
 
-public sealed record NodeCommand(IReadOnlyList<string> Argv, string? StandardInput = null)
+internal sealed record NodeCommand(IReadOnlyList<string> Argv, string? StandardInput = null)
 {
     public NodeCommand(params string[] argv) : this((IReadOnlyList<string>)argv)
     {
@@ -52,12 +52,12 @@ public sealed record NodeCommand(IReadOnlyList<string> Argv, string? StandardInp
     public override string ToString() => string.Join(' ', Argv);
 }
 
-public sealed record CommandResult(int ExitCode, string Output, string Error)
+internal sealed record CommandResult(int ExitCode, string Output, string Error)
 {
     public bool Succeeded => ExitCode == 0;
 }
 
-public sealed class NodeException(string message, bool isTransient, Exception? inner = null)
+internal sealed class NodeException(string message, bool isTransient, Exception? inner = null)
     : MasterplanException(message, isTransient, inner, exitCode: 5)
 {
     /// <summary>The node answered, but did not accept the cluster's SSH key.</summary>

@@ -3,7 +3,7 @@ using Masterplan.Activities.Clusters.Specs;
 
 namespace Masterplan.Activities.Nodes.Connections;
 
-public interface INodeConnector
+internal interface INodeConnector
 {
     /// <summary>Records the first host key of a node, and refuses another one later.</summary>
     Task<INode> OpenAsync(NodeTarget target, CancellationToken cancellationToken = default);
@@ -41,7 +41,7 @@ public interface INodeConnector
     }
 }
 
-public sealed record NodeTarget(string Cluster, string Name, string Address, SshKey Key)
+internal sealed record NodeTarget(string Cluster, string Name, string Address, SshKey Key)
 {
     /// <summary>
     /// Those through which a node without a public address is reached. Empty for other nodes.
@@ -88,7 +88,7 @@ public sealed record NodeTarget(string Cluster, string Name, string Address, Ssh
     }
 }
 
-public enum PortState
+internal enum PortState
 {
     Silent,
     Refused,

@@ -2,7 +2,7 @@ using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Nodes.Drains;
 
-public sealed class ReplicasResetException(string message)
+internal sealed class ReplicasResetException(string message)
     : MasterplanException(message, isTransient: false, exitCode: 7)
 {
     private protected override Cause UsualCause => new Cause.ReplicasReset();

@@ -4,7 +4,7 @@ using Masterplan.Activities.Kubernetes.Workloads;
 namespace Masterplan.Activities.Nodes.Drains;
 
 /// <summary>What drains do to a workload. The outcome is moves, interrupted or blocks.</summary>
-public sealed record WorkloadForecast(
+internal sealed record WorkloadForecast(
     string Kind, string Namespace, string Name, string Outcome, string Reason)
 {
     public const string Moves = "moves";

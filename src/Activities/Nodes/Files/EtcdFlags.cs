@@ -35,7 +35,7 @@ internal static class EtcdFlags
     ];
 }
 
-public sealed record EtcdCluster(string Id, int ClientPort, int PeerPort, int MetricsPort, string Pki, string DataFolder,
+internal sealed record EtcdCluster(string Id, int ClientPort, int PeerPort, int MetricsPort, string Pki, string DataFolder,
     CertificateAuthorityName Authority)
 {
     /// <summary>Bytes. A member with a larger database refuses changes.</summary>

@@ -6,7 +6,7 @@ using Masterplan.Activities.Nodes.Connections;
 namespace Masterplan.Activities.Nodes.Files;
 
 // During an upgrade, the version differs from node to node. Only masters have service account and encryption keys; the first key encrypts.
-public sealed record NodeContext(
+internal sealed record NodeContext(
     ClusterPlan Plan,
     PlannedNode Node,
     KubernetesVersion Version,
@@ -73,7 +73,7 @@ public sealed record NodeContext(
 }
 
 /// <summary>Units and static pods are in the order in which they are changed.</summary>
-public sealed record NodeConfiguration(IReadOnlyList<NodeFile> Files, IReadOnlyList<NodeUnit> Units, IReadOnlyList<StaticPod> StaticPods)
+internal sealed record NodeConfiguration(IReadOnlyList<NodeFile> Files, IReadOnlyList<NodeUnit> Units, IReadOnlyList<StaticPod> StaticPods)
 {
     internal NodeSettings Settings { get; init; } = NodeSettings.None;
 
@@ -90,7 +90,7 @@ public sealed record NodeConfiguration(IReadOnlyList<NodeFile> Files, IReadOnlyL
         .Concat(Haproxy?.Relay is { } relay ? [relay.Manifest, HaproxyFiles.ReloadDue] : []);
 }
 
-public static class NodeConfigurationRenderer
+internal static class NodeConfigurationRenderer
 {
     public static NodeConfiguration Render(NodeContext context)
     {

@@ -190,7 +190,7 @@ internal static class NodeUnits
     ];
 }
 
-public static class NodePaths
+internal static class NodePaths
 {
     public const string Kubernetes = "/etc/kubernetes";
     public const string KubernetesPki = "/etc/kubernetes/pki";
@@ -222,7 +222,7 @@ public static class NodePaths
 }
 
 /// <summary>The file contains a hash of everything that the unit reads, so the unit is restarted only if its file changed.</summary>
-public sealed record NodeUnit(string Name, NodeFile File)
+internal sealed record NodeUnit(string Name, NodeFile File)
 {
     /// <summary>On the node while a restart is due, so that an interrupted step restarts the unit later.</summary>
     public NodeFile RestartDue { get; } = TextFile.Readable($"{NodePaths.RestartsDue}/{Name}", "");

@@ -3,7 +3,7 @@ using Masterplan.Activities.Nodes.Connections;
 
 namespace Masterplan.Activities.Nodes.Files;
 
-public static class StaticPods
+internal static class StaticPods
 {
     public const string Etcd = "kubernetes-etcd";
     public const string ApiServer = "kube-apiserver";
@@ -98,7 +98,7 @@ public static class StaticPods
     };
 }
 
-public static class Images
+internal static class Images
 {
     /// <summary>For new clusters. An existing cluster has its own in <see cref="ClusterSpec.Images"/>.</summary>
     public const string Pause = Pins.Pause;
@@ -127,7 +127,7 @@ internal static class InputsHash
 /// The uid is a hash of the manifest and of all files that the pod reads. The kubelet's own hash changes with its minor version, so an
 /// upgraded kubelet would restart etcd, the API server and haproxy at once.
 /// </summary>
-public sealed record StaticPod(string Name, string Image, NodeFile Manifest, IReadOnlyList<int> Ports, string Uid)
+internal sealed record StaticPod(string Name, string Image, NodeFile Manifest, IReadOnlyList<int> Ports, string Uid)
 {
     /// <summary>Every static pod has it, and no other pod.</summary>
     public const string Label = "tier=node";

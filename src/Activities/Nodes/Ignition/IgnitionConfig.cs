@@ -6,7 +6,7 @@ using Masterplan.Activities.Workflows.Steps;
 namespace Masterplan.Activities.Nodes.Ignition;
 
 // Every process on a node can read its user data, so it contains no secret. Flatcar promises to support Ignition spec 3.3.0.
-public static class IgnitionConfig
+internal static class IgnitionConfig
 {
     internal const string PinComment = "# Pinned by the cluster's spec.";
 

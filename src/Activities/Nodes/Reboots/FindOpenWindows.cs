@@ -13,7 +13,7 @@ public sealed class FindOpenWindows : FindClusters
     private protected override string Workflow => WorkflowIds.Maintenance;
 
     /// <summary>A run without need would keep people from starting theirs.</summary>
-    protected override async Task<bool> IsDueAsync(
+    private protected override async Task<bool> IsDueAsync(
         ActivityExecutionContext context, ClusterPlan plan, DateTimeOffset now, CancellationToken cancellationToken)
     {
         var roles = Enum.GetValues<NodeRole>();

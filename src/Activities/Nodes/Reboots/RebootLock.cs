@@ -6,7 +6,7 @@ using Masterplan.Activities.Nodes.Files;
 
 namespace Masterplan.Activities.Nodes.Reboots;
 
-public sealed class RebootLock(
+internal sealed class RebootLock(
     ClusterRegistry registry, ResourceLedger ledger, INodeConnector nodes, ClusterSecrets secrets)
 {
     /// <summary>Null if the machine holds the semaphore now; otherwise the machine ids of its holders.</summary>
@@ -89,7 +89,7 @@ public sealed class RebootLock(
 }
 
 // Key and JSON are those of flatcar/locksmith (lock/semaphore.go and pull request 12), so that locksmithctl understands them.
-public sealed record RebootSemaphore
+internal sealed record RebootSemaphore
 {
     public const string Key = "coreos.com/updateengine/rebootlock/semaphore";
 

@@ -126,7 +126,7 @@ internal interface ISshSession : IDisposable
     Task<bool> AnswersAsync();
 }
 
-public sealed class SshConnector(HostKeys hostKeys, TimeProvider clock) : INodeConnector, IDisposable
+internal sealed class SshConnector(HostKeys hostKeys, TimeProvider clock) : INodeConnector, IDisposable
 {
     private readonly ConcurrentDictionary<string, SshConnection> _connections = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, SshBridge> _bridges = new(StringComparer.Ordinal);

@@ -25,7 +25,7 @@ public sealed class FindChangedWorkers : ClusterActivity, IPreviewed
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 }
 
-public static class ChangedWorkers
+internal static class ChangedWorkers
 {
     /// <summary>The workers that differ from the spec, whoever changed either.</summary>
     public static async Task<IReadOnlyList<string>> FindAsync(

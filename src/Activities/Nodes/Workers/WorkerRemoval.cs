@@ -3,7 +3,7 @@ using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Nodes.Workers;
 
-public static class WorkerRemoval
+internal static class WorkerRemoval
 {
     /// <summary>
     /// The named workers, or those with the highest numbers, until the total is reached.

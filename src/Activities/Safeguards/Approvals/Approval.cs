@@ -4,7 +4,7 @@ using Masterplan.Activities.Clusters.Specs;
 namespace Masterplan.Activities.Safeguards.Approvals;
 
 /// <summary>A question to a person about one plan for one state of a cluster.</summary>
-public sealed record Approval
+internal sealed record Approval
 {
     public const string Approved = "Approved";
     public const string Rejected = "Rejected";
@@ -63,7 +63,7 @@ public sealed record Approval
 }
 
 /// <summary>Stores one document for each approval.</summary>
-public sealed class ApprovalBook(IDbContextFactory<ClusterDatabase> databases, ClusterRegistry registry, TimeProvider clock)
+internal sealed class ApprovalBook(IDbContextFactory<ClusterDatabase> databases, ClusterRegistry registry, TimeProvider clock)
 {
     private const string Folder = "approvals/";
 

@@ -7,7 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Masterplan.Activities.Safeguards.Cleanup;
 
 /// <summary>The surge pods and surge nodes of runs that end early.</summary>
-public sealed class DrainLeftovers(IServiceProvider services)
+internal sealed class DrainLeftovers(IServiceProvider services)
 {
     private readonly DrainRecords _records = services.GetRequiredService<DrainRecords>();
 

@@ -16,7 +16,7 @@ namespace Masterplan.Activities.Safeguards.Cleanup;
 /// Undoes the temporary changes that no run reserves. A cancel leaves them if the cluster does not answer,
 /// and a restore brings back those of its backup, so later runs check for them too.
 /// </summary>
-public sealed class RunCleanup(
+internal sealed class RunCleanup(
     ClusterRegistry registry,
     DisruptionLock disruptionLock,
     ResourceLedger ledger,

@@ -2,7 +2,7 @@ using Masterplan.Activities.Clusters.Records;
 
 namespace Masterplan.Activities.Safeguards.Reservations;
 
-public interface IClusterRuns
+internal interface IClusterRuns
 {
     Task<bool> IsAnyUnderWayAsync(string cluster, CancellationToken cancellationToken);
 
@@ -49,9 +49,9 @@ public interface IClusterRuns
     Task CancelAsync(string run, CancellationToken cancellationToken) => Task.CompletedTask;
 }
 
-public sealed record SuspendedRun(string Id, string Cluster, string Cause);
+internal sealed record SuspendedRun(string Id, string Cluster, string Cause);
 
-public sealed record ActiveRun(string Id, string Workflow, RunPace Pace, IReadOnlyList<BusyNode> BusyNodes)
+internal sealed record ActiveRun(string Id, string Workflow, RunPace Pace, IReadOnlyList<BusyNode> BusyNodes)
 {
     public bool IsBackup => Workflow is WorkflowIds.Backup or WorkflowIds.ScheduledBackup;
 
@@ -73,12 +73,12 @@ public sealed record ActiveRun(string Id, string Workflow, RunPace Pace, IReadOn
 }
 
 /// <summary>A node that an instance of this workflow has reserved.</summary>
-public sealed record BusyNode(string Name, string Workflow)
+internal sealed record BusyNode(string Name, string Workflow)
 {
     internal bool KeepsFiles => Workflow == WorkflowIds.NodeReboot;
 }
 
-public enum RunPace
+internal enum RunPace
 {
     Working,
 

@@ -6,7 +6,7 @@ namespace Masterplan.Activities.Safeguards.Reservations;
 /// <summary>
 /// Upgrades, reboots, removals and renewals exclude each other. The holder extends the lock by taking it again.
 /// </summary>
-public sealed class DisruptionLock(IDbContextFactory<ClusterDatabase> databases, TimeProvider clock)
+internal sealed class DisruptionLock(IDbContextFactory<ClusterDatabase> databases, TimeProvider clock)
 {
     public static readonly TimeSpan Lease = TimeSpan.FromHours(1);
 
@@ -88,7 +88,7 @@ public sealed class DisruptionLock(IDbContextFactory<ClusterDatabase> databases,
     }
 }
 
-public sealed record LockHolding(string Owner, string Purpose, long Fence, DateTimeOffset ExpiresAt)
+internal sealed record LockHolding(string Owner, string Purpose, long Fence, DateTimeOffset ExpiresAt)
 {
     /// <summary>The wait of a step that needs the lock.</summary>
     internal Progress Wait()

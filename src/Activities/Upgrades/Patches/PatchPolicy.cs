@@ -3,7 +3,7 @@ using Masterplan.Activities.Clusters.Specs;
 namespace Masterplan.Activities.Upgrades.Patches;
 
 /// <summary>Decides which patch version a cluster gets, and when.</summary>
-public sealed class PatchPolicy(ClusterSpec spec, KubernetesVersion current, PatchRecord record)
+internal sealed class PatchPolicy(ClusterSpec spec, KubernetesVersion current, PatchRecord record)
 {
     /// <summary>The schedule looks hourly, and a window may be shorter. So a run starts this early, and waits.</summary>
     public static readonly TimeSpan Lead = TimeSpan.FromHours(1);

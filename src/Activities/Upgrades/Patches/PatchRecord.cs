@@ -5,7 +5,7 @@ using Masterplan.Activities.Clusters.Specs;
 namespace Masterplan.Activities.Upgrades.Patches;
 
 /// <summary>What the automatic patches of one cluster remember.</summary>
-public sealed record PatchRecord
+internal sealed record PatchRecord
 {
     /// <summary>The newer patch versions that the last look found.</summary>
     public IReadOnlyList<PatchRelease> Releases { get; init; } = [];
@@ -51,12 +51,12 @@ public sealed record PatchRecord
 }
 
 /// <summary>The time is the file's on the download server, or else that of the first look that found it.</summary>
-public sealed record PatchRelease(string Version, DateTimeOffset At);
+internal sealed record PatchRelease(string Version, DateTimeOffset At);
 
-public sealed record RejectedPatch(string Version, string Reason, DateTimeOffset At);
+internal sealed record RejectedPatch(string Version, string Reason, DateTimeOffset At);
 
 /// <summary>The last run for a patch. The reason says why it was postponed, or has failed.</summary>
-public sealed record PatchAttempt(
+internal sealed record PatchAttempt(
     string Run, string From, string To, PatchOutcome Outcome, DateTimeOffset At, string Reason = "")
 {
     /// <summary>One or more sentences.</summary>
@@ -71,7 +71,7 @@ public sealed record PatchAttempt(
 }
 
 [JsonConverter(typeof(JsonStringEnumConverter<PatchOutcome>))]
-public enum PatchOutcome
+internal enum PatchOutcome
 {
     Begun,
     Postponed,
@@ -82,7 +82,7 @@ public enum PatchOutcome
     RolledBack,
 }
 
-public sealed class PatchRecords(IDbContextFactory<ClusterDatabase> databases)
+internal sealed class PatchRecords(IDbContextFactory<ClusterDatabase> databases)
 {
     public async Task<PatchRecord> ReadAsync(string cluster, CancellationToken cancellationToken)
     {

@@ -12,7 +12,7 @@ public sealed class ClusterScope
     private readonly ActivityExecutionContext? _context;
     private readonly IServiceProvider? _services;
 
-    public ClusterScope(
+    internal ClusterScope(
         ActivityExecutionContext context, ClusterPlan plan, CancellationToken cancellationToken) =>
         (_context, Plan, Run, CancellationToken) = (context, plan, RunOf(context), cancellationToken);
 
@@ -40,7 +40,7 @@ public sealed class ClusterScope
     /// <summary>Null in a run.</summary>
     internal Preview? Preview { get; }
 
-    public ClusterPlan Plan { get; }
+    internal ClusterPlan Plan { get; }
 
     public string Cluster => Plan.Name;
 
@@ -85,19 +85,19 @@ public sealed class ClusterScope
 
     public CancellationToken CancellationToken { get; }
 
-    public Tempo Tempo => FindService<Tempo>() ?? new();
+    internal Tempo Tempo => FindService<Tempo>() ?? new();
 
     public TimeProvider Clock => Service<TimeProvider>();
 
-    public IExoscaleApi Cloud => Service<IClouds>().Zone(Plan.Spec.Zone);
+    internal IExoscaleApi Cloud => Service<IClouds>().Zone(Plan.Spec.Zone);
 
-    public ResourceLedger Ledger => Service<ResourceLedger>();
+    internal ResourceLedger Ledger => Service<ResourceLedger>();
 
-    public ClusterRegistry Registry => Service<ClusterRegistry>();
+    internal ClusterRegistry Registry => Service<ClusterRegistry>();
 
-    public DisruptionLock DisruptionLock => Service<DisruptionLock>();
+    internal DisruptionLock DisruptionLock => Service<DisruptionLock>();
 
-    public ClusterSecrets Secrets => Preview?.Secrets ?? Service<ClusterSecrets>();
+    internal ClusterSecrets Secrets => Preview?.Secrets ?? Service<ClusterSecrets>();
 
     internal IInterlock Interlock => Service<IInterlock>();
 
@@ -130,7 +130,7 @@ public sealed class ClusterScope
         node is null ? [.. all] : [NodeNamed(Context.Get(node) ?? "")];
 
     /// <summary>Takes demo-worker-1 or worker-1. Throws if the cluster has no such node.</summary>
-    public PlannedNode NodeNamed(string name)
+    internal PlannedNode NodeNamed(string name)
     {
         var typed = name.Trim();
         if ((Plan.FindNode(typed) ?? Plan.FindNode($"{Cluster}-{typed}")) is { } node)
@@ -158,7 +158,7 @@ public sealed class ClusterScope
     internal List<string> NodesNamed(Input<List<string>> input) =>
         (Context.Get(input) ?? []).ConvertAll(name => NodeNamed(name).Name);
 
-    public Task ChangeAsync(IReadOnlyCollection<Change> changes, Func<Task> make) => ChangeAsync(
+    internal Task ChangeAsync(IReadOnlyCollection<Change> changes, Func<Task> make) => ChangeAsync(
         changes,
         async () =>
         {
@@ -167,7 +167,7 @@ public sealed class ClusterScope
         });
 
     /// <summary>A preview lists the changes, and returns the default value.</summary>
-    public async Task<T> ChangeAsync<T>(
+    internal async Task<T> ChangeAsync<T>(
         IReadOnlyCollection<Change> changes, Func<Task<T>> make, Func<T, bool>? isMade = null)
     {
         if (changes.Count > 0)
@@ -241,7 +241,7 @@ public sealed class ClusterScope
         Preview.Put(kind, name, entry with { PrivateAddress = privateAddress ?? known?.PrivateAddress });
     }
 
-    public Task<LedgerEntry?> FindInstanceAsync(string node) => this.FindAsync(ResourceKinds.Instance, node);
+    internal Task<LedgerEntry?> FindInstanceAsync(string node) => this.FindAsync(ResourceKinds.Instance, node);
 
     internal void Warn(string warning)
     {
@@ -263,7 +263,7 @@ public sealed class ClusterScope
     }
 }
 
-public interface IClouds
+internal interface IClouds
 {
     bool IsRehearsal { get; }
 

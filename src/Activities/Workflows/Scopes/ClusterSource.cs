@@ -1,7 +1,7 @@
 namespace Masterplan.Activities.Workflows.Scopes;
 
 /// <summary>Finds the steps that no run can give a cluster, before their workflow is published.</summary>
-public static class ClusterSource
+internal static class ClusterSource
 {
     /// <summary>
     /// With Run or Spec, a child inherits its parent's cluster.

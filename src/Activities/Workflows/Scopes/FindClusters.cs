@@ -19,7 +19,7 @@ public abstract class FindClusters : DurableActivity, IPreviewed
 
     private protected virtual bool NeedsLock => true;
 
-    protected abstract Task<bool> IsDueAsync(
+    private protected abstract Task<bool> IsDueAsync(
         ActivityExecutionContext context,
         ClusterPlan plan,
         DateTimeOffset now,

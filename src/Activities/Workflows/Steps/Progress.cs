@@ -51,5 +51,5 @@ internal sealed class NotYetException(string waiting) : MasterplanException(wait
     public static NotYetException Of(Progress progress) => new(progress.Waiting) { Progress = progress };
 }
 
-public sealed class NotInTimeException(string message, Exception? inner = null)
+internal sealed class NotInTimeException(string message, Exception? inner = null)
     : MasterplanException(message, isTransient: false, inner, exitCode: 9);

@@ -1,6 +1,6 @@
 namespace Masterplan.Activities.Workflows.Steps;
 
-public static class RetryDelay
+internal static class RetryDelay
 {
     /// <summary>`attempt` is 0 after the first attempt; `random` is between 0 and 1.</summary>
     public static TimeSpan After(TimeSpan first, double factor, TimeSpan ceiling, double jitter, int attempt, double random)

@@ -1,7 +1,7 @@
 namespace Masterplan.Activities.Workflows.Steps;
 
 /// <summary>A host's clock whose calendar is ahead of the cloud's and the cluster's.</summary>
-public interface IShiftedClock
+internal interface IShiftedClock
 {
     TimeSpan Shift { get; }
 }

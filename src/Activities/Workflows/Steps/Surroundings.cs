@@ -5,7 +5,7 @@ namespace Masterplan.Activities.Workflows.Steps;
 /// A simulation enters its own, and they apply to all work that it starts.
 /// Keys and passwords never use this randomness.
 /// </summary>
-public class Surroundings
+internal class Surroundings
 {
     private static readonly Surroundings Real = new();
     private static readonly AsyncLocal<Surroundings?> Entered = new();

@@ -1,7 +1,7 @@
 namespace Masterplan.Activities.Workflows.Steps;
 
 /// <summary>Activities wait in the cloud's time. Speed is cloud seconds per real second.</summary>
-public sealed record Tempo(double Speed = 1)
+internal sealed record Tempo(double Speed = 1)
 {
     /// <summary>An attempt takes this long on an idle machine.</summary>
     private static readonly TimeSpan Usual = TimeSpan.FromMilliseconds(100);

@@ -9,7 +9,7 @@ using Npgsql;
 namespace Masterplan.Activities.Workflows.Steps;
 
 /// <summary>Never decides by the text of a message.</summary>
-public static class Transience
+internal static class Transience
 {
     // idle_in_transaction_session_timeout
     private const string IdleInTransaction = "25P03";
@@ -61,7 +61,7 @@ public abstract class MasterplanException(string message, bool isTransient, Exce
 }
 
 /// <summary>Lists every fault at once. Nothing has been changed.</summary>
-public sealed class ConfigurationException : MasterplanException
+internal sealed class ConfigurationException : MasterplanException
 {
     public ConfigurationException(string subject, IReadOnlyList<ConfigurationFault> faults)
         : base(Describe(subject, faults), isTransient: false, exitCode: 2) => Faults = faults;
@@ -84,7 +84,7 @@ public sealed class ConfigurationException : MasterplanException
 }
 
 /// <summary>The path is as in workers.count; empty for the whole.</summary>
-public sealed record ConfigurationFault(string Path, string Message)
+internal sealed record ConfigurationFault(string Path, string Message)
 {
     public override string ToString() => Path.Length == 0 ? Message : $"{Path}: {Message}";
 }

@@ -128,7 +128,7 @@ internal static class Reply
 }
 
 /// <summary>Counts correctly signed calls that change something, including those that fail.</summary>
-public sealed record Mutations(long Count, IReadOnlyDictionary<string, long> ByKind)
+internal sealed record Mutations(long Count, IReadOnlyDictionary<string, long> ByKind)
 {
     internal const string Total = "mutations";
     internal const string Prefix = "mutations:";

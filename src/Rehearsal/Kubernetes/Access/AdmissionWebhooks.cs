@@ -4,7 +4,7 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 namespace Masterplan.Rehearsal.Kubernetes.Access;
 
 /// <summary>No webhook is called. One that has a backend allows everything; one without a backend follows its failure policy.</summary>
-public static class AdmissionWebhooks
+internal static class AdmissionWebhooks
 {
     internal const string NoBackend = "dial tcp: connect: connection refused";
 

@@ -6,7 +6,7 @@ using Masterplan.Rehearsal.Nodes.Processes;
 
 namespace Masterplan.Rehearsal.Kubernetes.Access;
 
-public sealed class Authenticator(X509Certificate2Collection? clientRoots, IReadOnlyList<ECDsa> tokenKeys,
+internal sealed class Authenticator(X509Certificate2Collection? clientRoots, IReadOnlyList<ECDsa> tokenKeys,
     Func<string, bool> allowsAnonymous, TimeProvider clock)
 {
     /// <summary>Null means 401.</summary>
@@ -63,7 +63,7 @@ public sealed class Authenticator(X509Certificate2Collection? clientRoots, IRead
     }
 }
 
-public sealed record UserInfo(string Name, IReadOnlyList<string> Groups)
+internal sealed record UserInfo(string Name, IReadOnlyList<string> Groups)
 {
     public static UserInfo Anonymous { get; } = new("system:anonymous", ["system:unauthenticated"]);
 
@@ -73,7 +73,7 @@ public sealed record UserInfo(string Name, IReadOnlyList<string> Groups)
     internal static string[] GroupsOfServiceAccounts(string scope) => ["system:serviceaccounts", $"system:serviceaccounts:{scope}"];
 }
 
-public static class ServiceAccountTokens
+internal static class ServiceAccountTokens
 {
     public static ECDsa? ReadKey(string pem)
     {

@@ -6,7 +6,7 @@ namespace Masterplan.Rehearsal.Kubernetes.Access;
 /// The roles that clients and components of a rehearsal need, each with its subjects and rules. A rule is written as
 /// <c>verbs|groups|resources</c>. If the group is <c>/</c>, the resources are paths.
 /// </summary>
-public static class BootstrapRoles
+internal static class BootstrapRoles
 {
     private const string Read = "get,list,watch";
     private const string Write = "create,delete,deletecollection,patch,update";

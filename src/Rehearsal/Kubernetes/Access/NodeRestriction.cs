@@ -4,7 +4,7 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 namespace Masterplan.Rehearsal.Kubernetes.Access;
 
 /// <summary>The rules of Kubernetes' admission plugin for the pods and tokens that a kubelet creates.</summary>
-public static class NodeRestriction
+internal static class NodeRestriction
 {
     private const string Prefix = "system:node:";
 

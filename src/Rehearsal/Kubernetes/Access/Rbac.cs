@@ -4,7 +4,7 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 namespace Masterplan.Rehearsal.Kubernetes.Access;
 
 /// <summary>Evaluates the stored roles and bindings, and a simplified node authorizer.</summary>
-public sealed class Rbac(ObjectStore store)
+internal sealed class Rbac(ObjectStore store)
 {
     private static readonly HashSet<string> NodeReads = new(StringComparer.Ordinal)
 
@@ -77,7 +77,7 @@ public sealed class Rbac(ObjectStore store)
 }
 
 /// <summary>Path is set for requests that are not about a resource.</summary>
-public sealed record AccessRequest(string Verb, string Group, string Resource, string Subresource, string Scope, string Name,
+internal sealed record AccessRequest(string Verb, string Group, string Resource, string Subresource, string Scope, string Name,
     string? Path = null)
 {
     public string FullResource => Subresource.Length == 0 ? Resource : $"{Resource}/{Subresource}";

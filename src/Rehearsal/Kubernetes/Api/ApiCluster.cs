@@ -9,7 +9,7 @@ using Masterplan.Rehearsal.Nodes.Pods;
 
 namespace Masterplan.Rehearsal.Kubernetes.Api;
 
-public sealed class ApiCluster
+internal sealed class ApiCluster
 {
     private static readonly ConditionalWeakTable<EtcdCluster, ApiCluster> Known = [];
 

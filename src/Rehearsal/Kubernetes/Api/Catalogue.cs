@@ -2,7 +2,7 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 
 namespace Masterplan.Rehearsal.Kubernetes.Api;
 
-public sealed class Catalogue(ObjectStore store)
+internal sealed class Catalogue(ObjectStore store)
 {
     private readonly ResourceType _definitions = BuiltIns.All.First(t => t.Plural == "customresourcedefinitions");
 
@@ -40,7 +40,7 @@ public sealed class Catalogue(ObjectStore store)
         });
 }
 
-public sealed record ResourceType(string Group, string Version, string Plural, string Kind, bool IsNamespaced)
+internal sealed record ResourceType(string Group, string Version, string Plural, string Kind, bool IsNamespaced)
 {
     public string Singular { get; init; } = Kind.ToLowerInvariant();
 
@@ -74,7 +74,7 @@ public sealed record ResourceType(string Group, string Version, string Plural, s
 }
 
 /// <summary>Columns: group/version, plural, kind, N(amespaced) or C(luster), short names, categories, subresources, first minor.</summary>
-public static class BuiltIns
+internal static class BuiltIns
 {
     private const string Table = """
         v1 pods Pod N po all status,eviction,ephemeralcontainers,resize,log,exec,attach,portforward

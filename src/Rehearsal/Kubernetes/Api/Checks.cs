@@ -4,7 +4,7 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 
 namespace Masterplan.Rehearsal.Kubernetes.Api;
 
-public static partial class Checks
+internal static partial class Checks
 {
     public static void Name(ResourceType type, string name)
     {

@@ -2,7 +2,7 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 
 namespace Masterplan.Rehearsal.Kubernetes.Api;
 
-public static class Defaults
+internal static class Defaults
 {
     public static void Apply(ApiCluster cluster, ResourceType type, JsonObject value)
     {

@@ -1,7 +1,7 @@
 namespace Masterplan.Rehearsal.Kubernetes.Api;
 
 /// <summary>Definitions without a schema, in the place of the Gateway API's files.</summary>
-public static class GatewayKinds
+internal static class GatewayKinds
 {
     private const string Group = "gateway.networking.k8s.io";
     private const string AnySchema = "{openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}";

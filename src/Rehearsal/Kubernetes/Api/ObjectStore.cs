@@ -4,7 +4,7 @@ using Masterplan.Rehearsal.Nodes.Etcd;
 
 namespace Masterplan.Rehearsal.Kubernetes.Api;
 
-public sealed class ObjectStore
+internal sealed class ObjectStore
 {
     private const int HistoryKept = 1000;
     private readonly Lock _gate = new();
@@ -138,10 +138,10 @@ public sealed class ObjectStore
 }
 
 /// <summary>Before is null for a new object, After for a deleted one.</summary>
-public sealed record StoreEvent(long Revision, string Key, StoredObject? Before, StoredObject? After);
+internal sealed record StoreEvent(long Revision, string Key, StoredObject? Before, StoredObject? After);
 
 /// <summary>Shared between threads. Clone the value before changing it.</summary>
-public sealed record StoredObject(string Key, long Revision, JsonObject Value)
+internal sealed record StoredObject(string Key, long Revision, JsonObject Value)
 {
     public string? NodeName { get; } = Value.NodeName();
 

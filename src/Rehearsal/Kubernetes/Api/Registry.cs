@@ -5,7 +5,7 @@ using Masterplan.Rehearsal.Nodes.Etcd;
 
 namespace Masterplan.Rehearsal.Kubernetes.Api;
 
-public sealed class Registry(ApiCluster cluster)
+internal sealed class Registry(ApiCluster cluster)
 {
     private const int Attempts = 10;
     private static readonly string[] OwnedByServer = ["resourceVersion", "deletionTimestamp", "deletionGracePeriodSeconds", "managedFields",

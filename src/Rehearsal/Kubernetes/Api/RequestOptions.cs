@@ -2,7 +2,7 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 
 namespace Masterplan.Rehearsal.Kubernetes.Api;
 
-public sealed record DeleteOptions(long? GraceSeconds = null, string? Propagation = null, string? Uid = null,
+internal sealed record DeleteOptions(long? GraceSeconds = null, string? Propagation = null, string? Uid = null,
     string? ResourceVersion = null, bool DryRun = false)
 {
     public static DeleteOptions From(JsonNode? body) => new(
@@ -14,7 +14,7 @@ public sealed record DeleteOptions(long? GraceSeconds = null, string? Propagatio
 }
 
 /// <summary>Without a manager, field ownership stays as it is, as for built-in controllers.</summary>
-public sealed record WriteOptions(string? Manager = null, bool DryRun = false, string Subresource = "", bool IsApply = false)
+internal sealed record WriteOptions(string? Manager = null, bool DryRun = false, string Subresource = "", bool IsApply = false)
 {
     public static WriteOptions Plain { get; } = new();
 

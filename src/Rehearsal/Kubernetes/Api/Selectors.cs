@@ -3,7 +3,7 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 
 namespace Masterplan.Rehearsal.Kubernetes.Api;
 
-public static class Selectors
+internal static class Selectors
 {
     public static Func<JsonObject, bool> Labels(string? selector)
     {

@@ -5,7 +5,7 @@ using Masterplan.Rehearsal.Nodes.Processes;
 
 namespace Masterplan.Rehearsal.Kubernetes.Components;
 
-public sealed class ApiServerOptions
+internal sealed class ApiServerOptions
 {
     private static readonly string[] FilesThatMustBe =
     [

@@ -10,7 +10,7 @@ using Masterplan.Rehearsal.Virtual;
 
 namespace Masterplan.Rehearsal.Kubernetes.Components;
 
-public static class ApiServerProgram
+internal static class ApiServerProgram
 {
     public static async Task Run(ProcessContext context, CancellationToken stop)
     {
@@ -81,7 +81,7 @@ public static class ApiServerProgram
     }
 }
 
-public static class Bootstrap
+internal static class Bootstrap
 {
     public static void Ensure(ApiCluster cluster, string serviceRange)
     {

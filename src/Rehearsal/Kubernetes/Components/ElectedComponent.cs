@@ -6,7 +6,7 @@ using Masterplan.Rehearsal.Nodes.Processes;
 namespace Masterplan.Rehearsal.Kubernetes.Components;
 
 /// <summary>Runs kube-controller-manager or kube-scheduler, of which only the elected instance works.</summary>
-public static class ElectedComponent
+internal static class ElectedComponent
 {
     public static async Task Run(ProcessContext context, ElectedOptions options, CancellationToken stop)
     {
@@ -45,7 +45,7 @@ public static class ElectedComponent
     }
 }
 
-public abstract class ElectedOptions
+internal abstract class ElectedOptions
 {
     private static readonly string[] OtherKubeconfigs = ["authentication-kubeconfig", "authorization-kubeconfig"];
 
@@ -75,7 +75,7 @@ public abstract class ElectedOptions
     protected ProgramFlags Flags { get; }
 }
 
-public sealed class ControllerManagerOptions : ElectedOptions
+internal sealed class ControllerManagerOptions : ElectedOptions
 {
     public ControllerManagerOptions(ProgramStart start)
         : base(start, ProgramFlags.Parse(start), 10257, "system:kube-controller-manager")
@@ -89,9 +89,9 @@ public sealed class ControllerManagerOptions : ElectedOptions
     }
 }
 
-public sealed class SchedulerOptions(ProgramStart start) : ElectedOptions(start, ProgramFlags.Parse(start), 10259, "system:kube-scheduler");
+internal sealed class SchedulerOptions(ProgramStart start) : ElectedOptions(start, ProgramFlags.Parse(start), 10259, "system:kube-scheduler");
 
-public sealed class KubeProxyOptions
+internal sealed class KubeProxyOptions
 {
     public KubeProxyOptions(ProgramStart start)
     {

@@ -7,7 +7,7 @@ using Masterplan.Rehearsal.Nodes.Processes;
 
 namespace Masterplan.Rehearsal.Kubernetes.Components;
 
-public sealed class Kubeconfig
+internal sealed class Kubeconfig
 {
     private readonly string _key = "";
 

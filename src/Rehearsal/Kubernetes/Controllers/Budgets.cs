@@ -3,7 +3,7 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 
 namespace Masterplan.Rehearsal.Kubernetes.Controllers;
 
-public static class Budgets
+internal static class Budgets
 {
     public static Counts Count(ApiCluster cluster, JsonObject budget)
     {

@@ -5,7 +5,7 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 namespace Masterplan.Rehearsal.Kubernetes.Controllers;
 
 /// <summary>Replaces failed pods at once. A pod that is deleted before its end counts as evicted.</summary>
-public sealed class JobController(ApiCluster cluster)
+internal sealed class JobController(ApiCluster cluster)
 {
     private const int Terminated = 143;
 

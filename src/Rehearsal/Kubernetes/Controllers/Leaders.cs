@@ -5,7 +5,7 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 namespace Masterplan.Rehearsal.Kubernetes.Controllers;
 
 /// <summary>Elects one controller manager and one scheduler. Their loops run only while one is elected.</summary>
-public sealed class Leaders
+internal sealed class Leaders
 {
     private const int LeaseSeconds = 15;
     private const string Leases = "/registry/coordination.k8s.io/leases/kube-system/";

@@ -3,7 +3,7 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 
 namespace Masterplan.Rehearsal.Kubernetes.Controllers;
 
-public sealed class NodeLifecycle(ApiCluster cluster)
+internal sealed class NodeLifecycle(ApiCluster cluster)
 {
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(50);
     private readonly ConcurrentDictionary<string, DateTimeOffset> _silentSince = new(StringComparer.Ordinal);

@@ -5,7 +5,7 @@ using Masterplan.Rehearsal.Latencies;
 namespace Masterplan.Rehearsal.Kubernetes.Controllers;
 
 /// <summary>Combines changes into one pass, and does nothing without changes.</summary>
-public sealed class ReconcileLoop(Pace pace, Func<int> nodes, Func<Task> pass)
+internal sealed class ReconcileLoop(Pace pace, Func<int> nodes, Func<Task> pass)
 {
     /// <summary>A pass reads all objects. After a long one, the loop waits for more changes.</summary>
     private const int RestsPerPass = 4;

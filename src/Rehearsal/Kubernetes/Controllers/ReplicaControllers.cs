@@ -5,7 +5,7 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 
 namespace Masterplan.Rehearsal.Kubernetes.Controllers;
 
-public sealed class ReplicaControllers(ApiCluster cluster)
+internal sealed class ReplicaControllers(ApiCluster cluster)
 {
     public void Reconcile()
     {

@@ -4,7 +4,7 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 namespace Masterplan.Rehearsal.Kubernetes.Controllers;
 
 /// <summary>Avoids PreferNoSchedule taints. Prefers nodes with few pods of the same owner, then those with few pods.</summary>
-public sealed class Scheduler(ApiCluster cluster)
+internal sealed class Scheduler(ApiCluster cluster)
 {
     public void Reconcile()
     {

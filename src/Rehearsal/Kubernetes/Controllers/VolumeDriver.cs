@@ -8,7 +8,7 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 namespace Masterplan.Rehearsal.Kubernetes.Controllers;
 
 /// <summary>Acts as Exoscale's CSI driver while one of its pods is ready. Uses the cluster's own, limited API key.</summary>
-public sealed class VolumeDriver(ApiCluster cluster)
+internal sealed class VolumeDriver(ApiCluster cluster)
 {
     internal const string Driver = "csi.exoscale.com";
     private const string App = "exoscale-csi-controller";

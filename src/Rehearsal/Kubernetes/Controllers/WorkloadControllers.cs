@@ -4,7 +4,7 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 
 namespace Masterplan.Rehearsal.Kubernetes.Controllers;
 
-public sealed class WorkloadControllers(ApiCluster cluster)
+internal sealed class WorkloadControllers(ApiCluster cluster)
 {
     private static readonly string[] Dependents = ["pods", "replicasets", "controllerrevisions", "jobs", "endpointslices"];
     private readonly NodeLifecycle _nodes = new(cluster);
@@ -81,7 +81,7 @@ public sealed class WorkloadControllers(ApiCluster cluster)
     }
 }
 
-public sealed class EndpointSlices(ApiCluster cluster)
+internal sealed class EndpointSlices(ApiCluster cluster)
 {
     private static readonly ResourceType Type = Catalogue.Of("endpointslices");
 

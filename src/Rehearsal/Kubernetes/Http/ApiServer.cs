@@ -8,7 +8,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Masterplan.Rehearsal.Kubernetes.Http;
 
-public sealed class ApiServer(ApiCluster cluster, string machine, string version, X509Certificate2 certificate, Authenticator authenticator,
+internal sealed class ApiServer(ApiCluster cluster, string machine, string version, X509Certificate2 certificate, Authenticator authenticator,
     bool authorizes, Func<bool> hasStorage)
 {
     private bool _hasStarted = CanStart(cluster);
@@ -72,7 +72,7 @@ public sealed class ApiServer(ApiCluster cluster, string machine, string version
     }
 }
 
-public static class ApiListener
+internal static class ApiListener
 {
     public static async Task<WebApplication> OpenAsync(ApiServer server, string address, int port, CancellationToken cancellationToken)
     {

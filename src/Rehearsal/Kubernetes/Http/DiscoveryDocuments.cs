@@ -4,7 +4,7 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 namespace Masterplan.Rehearsal.Kubernetes.Http;
 
 /// <summary>Serves the documents per group. Clients that prefer the aggregated one accept them as well.</summary>
-public sealed class DiscoveryDocuments(Catalogue types, Func<int> minor)
+internal sealed class DiscoveryDocuments(Catalogue types, Func<int> minor)
 {
     private static readonly string[] Verbs = ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"];
 
@@ -60,7 +60,7 @@ public sealed class DiscoveryDocuments(Catalogue types, Func<int> minor)
 }
 
 /// <summary>Contains no schemas. kubectl only reads the parameters of PATCH, and then skips its own validation.</summary>
-public sealed class OpenApiDocuments(Catalogue types)
+internal sealed class OpenApiDocuments(Catalogue types)
 {
     private static readonly string[] PatchParameters = ["dryRun", "fieldManager", "fieldValidation", "force", "pretty"];
 

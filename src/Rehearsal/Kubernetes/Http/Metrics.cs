@@ -5,7 +5,7 @@ namespace Masterplan.Rehearsal.Kubernetes.Http;
 
 /// <summary>Answers as metrics-server does. A running container uses 40 to 80 % of what it requests, and the system 100m and 400
 /// MiB.</summary>
-public static class Metrics
+internal static class Metrics
 {
     public static JsonObject Answer(ApiCluster cluster, ResourceType type, RequestInfo info, IQueryCollection query)
     {

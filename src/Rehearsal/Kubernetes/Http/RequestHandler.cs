@@ -6,7 +6,7 @@ using Masterplan.Rehearsal.Nodes.Etcd;
 
 namespace Masterplan.Rehearsal.Kubernetes.Http;
 
-public sealed class RequestHandler(ApiServer server)
+internal sealed class RequestHandler(ApiServer server)
 {
     private const string RepairCheck = "poststarthook/start-service-ip-repair-controllers";
 
@@ -170,7 +170,7 @@ public sealed class RequestHandler(ApiServer server)
     }
 }
 
-public sealed record RequestInfo(string Verb, string Group, string Version, string Scope, string Plural, string Name, string Subresource)
+internal sealed record RequestInfo(string Verb, string Group, string Version, string Scope, string Plural, string Name, string Subresource)
 {
     public static RequestInfo? Read(HttpRequest request)
     {

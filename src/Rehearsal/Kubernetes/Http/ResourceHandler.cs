@@ -5,7 +5,7 @@ using Masterplan.Rehearsal.Kubernetes.Patches;
 
 namespace Masterplan.Rehearsal.Kubernetes.Http;
 
-public sealed class ResourceHandler(ApiServer server)
+internal sealed class ResourceHandler(ApiServer server)
 {
     private readonly Subresources _subresources = new(server);
     private readonly Watches _watches = new(server);
@@ -190,7 +190,7 @@ public sealed class ResourceHandler(ApiServer server)
     }
 }
 
-public static class Representation
+internal static class Representation
 {
     public static bool WantsTable(HttpContext context, out string include)
     {
@@ -201,7 +201,7 @@ public static class Representation
     }
 }
 
-public static class Patcher
+internal static class Patcher
 {
     public static (JsonObject Value, bool Made) Patch(ApiCluster cluster, ResourceType type, string scope, string name, HttpRequest request,
         JsonNode? patch, WriteOptions options)

@@ -7,7 +7,7 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 
 namespace Masterplan.Rehearsal.Kubernetes.Http;
 
-public sealed class Subresources(ApiServer server)
+internal sealed class Subresources(ApiServer server)
 {
     private ApiCluster Cluster => server.Cluster;
 
@@ -75,7 +75,7 @@ public sealed class Subresources(ApiServer server)
     }
 }
 
-public static class Evictions
+internal static class Evictions
 {
     public static JsonObject Evict(ApiCluster cluster, string scope, string name, JsonObject body, bool dryRun)
     {
@@ -113,7 +113,7 @@ public static class Evictions
     }
 }
 
-public static class Reviews
+internal static class Reviews
 {
     public static JsonObject Answer(ApiServer server, ResourceType type, UserInfo user, JsonObject question)
     {

@@ -3,7 +3,7 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 
 namespace Masterplan.Rehearsal.Kubernetes.Http;
 
-public sealed class TablePrinter(DateTimeOffset now)
+internal sealed class TablePrinter(DateTimeOffset now)
 {
     public JsonObject Print(ResourceType type, IEnumerable<JsonObject> objects, JsonObject metadata, string includeObject)
     {
@@ -34,7 +34,7 @@ public sealed class TablePrinter(DateTimeOffset now)
     };
 }
 
-public static class Columns
+internal static class Columns
 {
     private static readonly Column Name = new("Name", (o, _) => o.Name());
     private static readonly Column Age = new("Age", (o, now) => Since(o.Text("metadata", "creationTimestamp"), now));
@@ -166,4 +166,4 @@ public static class Columns
     }
 }
 
-public sealed record Column(string Name, Func<JsonObject, DateTimeOffset, JsonNode?> Read, bool IsWide = false);
+internal sealed record Column(string Name, Func<JsonObject, DateTimeOffset, JsonNode?> Read, bool IsWide = false);

@@ -4,7 +4,7 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 
 namespace Masterplan.Rehearsal.Kubernetes.Http;
 
-public sealed class Watches(ApiServer server)
+internal sealed class Watches(ApiServer server)
 {
     private ApiCluster Cluster => server.Cluster;
 
@@ -112,7 +112,7 @@ public sealed class Watches(ApiServer server)
 }
 
 /// <summary>Computed when read, not stored: a connected kubelet always has a fresh heartbeat.</summary>
-public static class Heartbeats
+internal static class Heartbeats
 {
     public static JsonObject Refresh(ApiCluster cluster, ResourceType type, JsonObject value)
     {

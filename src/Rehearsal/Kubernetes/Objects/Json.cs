@@ -3,7 +3,7 @@ using Masterplan.Activities.Kubernetes;
 
 namespace Masterplan.Rehearsal.Kubernetes.Objects;
 
-public static class Json
+internal static class Json
 {
     /// <summary>A node without options asks all its parents for theirs.</summary>
     private static JsonNodeOptions Options => new();
@@ -114,7 +114,7 @@ public static class Json
     };
 }
 
-public static class Yaml
+internal static class Yaml
 {
     public static JsonNode? Parse(string text) => YamlObjects.Parse(text) is [var first, ..] ? first : null;
 }

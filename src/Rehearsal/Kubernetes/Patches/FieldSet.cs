@@ -3,7 +3,7 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 namespace Masterplan.Rehearsal.Kubernetes.Patches;
 
 /// <summary>Fields as managedFields lists them. The steps of a path are joined by line breaks.</summary>
-public sealed class FieldSet
+internal sealed class FieldSet
 {
     private static readonly HashSet<string> NeverOwned = new(StringComparer.Ordinal)
     {
@@ -111,7 +111,7 @@ public sealed class FieldSet
 }
 
 /// <summary>The keys by which list items are merged. Lists without an entry are replaced.</summary>
-public static class MergeKeys
+internal static class MergeKeys
 {
     private static readonly Dictionary<string, string[]> ByList = new(StringComparer.Ordinal)
     {

@@ -4,7 +4,7 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 namespace Masterplan.Rehearsal.Kubernetes.Patches;
 
 /// <summary>RFC 6902.</summary>
-public static class JsonPatch
+internal static class JsonPatch
 {
     public static JsonObject Apply(JsonObject target, JsonArray patch)
     {

@@ -4,7 +4,7 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 namespace Masterplan.Rehearsal.Kubernetes.Patches;
 
 /// <summary>Removes fields that a manager no longer applies. Fields of other managers are conflicts.</summary>
-public static class ServerSideApply
+internal static class ServerSideApply
 {
     public static JsonObject Apply(ResourceType type, JsonObject live, JsonObject applied, string manager, string subresource, bool force,
         DateTimeOffset now)
@@ -101,7 +101,7 @@ public static class ServerSideApply
     }
 }
 
-public static class Ownership
+internal static class Ownership
 {
     public static void Note(ResourceType type, JsonObject? before, JsonObject after, WriteOptions options, DateTimeOffset now)
     {

@@ -2,7 +2,7 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 
 namespace Masterplan.Rehearsal.Kubernetes.Patches;
 
-public static class StrategicMerge
+internal static class StrategicMerge
 {
     public static JsonObject Apply(JsonObject target, JsonObject patch)
     {
@@ -76,7 +76,7 @@ public static class StrategicMerge
 }
 
 /// <summary>RFC 7386.</summary>
-public static class MergePatch
+internal static class MergePatch
 {
     public static JsonObject Apply(JsonObject target, JsonObject patch)
     {

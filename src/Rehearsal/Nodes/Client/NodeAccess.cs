@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Routing;
 namespace Masterplan.Rehearsal.Nodes.Client;
 
 /// <summary>Gives access to simulated nodes over HTTP, in place of SSH.</summary>
-public sealed class NodeAccess(Func<string, SimulatedMachine?> find, FaultPlan faults)
+internal sealed class NodeAccess(Func<string, SimulatedMachine?> find, FaultPlan faults)
 {
     /// <summary>Null admits everybody.</summary>
     internal SshFilter? Filter { get; init; }
@@ -171,7 +171,7 @@ public sealed class NodeAccess(Func<string, SimulatedMachine?> find, FaultPlan f
         machine.Artifacts.Fetch(request.Url, request.Sha512, request.Path, request.Mode, request.Authorization, !machine.IsDiskFull);
 }
 
-public static class NodeAccessMessages
+internal static class NodeAccessMessages
 {
     public const string KeyHeader = "Node-Key";
     public const string HostKeyHeader = "Node-Host-Key";

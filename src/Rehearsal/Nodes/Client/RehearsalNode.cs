@@ -9,7 +9,7 @@ using CloudEndpoint = Masterplan.Activities.Composition.CloudEndpoint;
 
 namespace Masterplan.Rehearsal.Nodes.Client;
 
-public sealed class RehearsalNode(
+internal sealed class RehearsalNode(
     HttpClient http, string name, string address, string publicKey, Func<string, CancellationToken, Task> checkHostKey,
     Action? leave = null, string through = "") : INode
 {
@@ -99,7 +99,7 @@ public sealed class RehearsalNode(
     }
 }
 
-public static class RehearsalCloud
+internal static class RehearsalCloud
 {
     public static CloudEndpoint AsCloud(this RehearsalDescription rehearsal) =>
         new(new Uri(rehearsal.Endpoint), rehearsal.ApiKey, rehearsal.ApiSecret, IsRehearsal: true, rehearsal.Speed);

@@ -9,7 +9,7 @@ using Masterplan.Rehearsal.Nodes.Traffic;
 namespace Masterplan.Rehearsal.Nodes.Commands;
 
 /// <summary>The commands that activities run, without a shell. A simulated node knows only those of <see cref="NodePrograms"/>.</summary>
-public sealed class CommandTable
+internal sealed class CommandTable
 {
     /// <summary>By the system and the control plane of a small cluster.</summary>
     private const long UsedMemory = 1L << 30;

@@ -6,7 +6,7 @@ using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
 
 namespace Masterplan.Rehearsal.Nodes.Commands;
 
-public sealed class CrictlCommand(SimulatedMachine machine)
+internal sealed class CrictlCommand(SimulatedMachine machine)
 {
     private const string NoRuntime = "FATA[0000] validate service connection: validate CRI v1 runtime API for endpoint "
         + "\"unix:///run/containerd/containerd.sock\": connect: connection refused";

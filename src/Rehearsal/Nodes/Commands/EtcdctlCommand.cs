@@ -9,7 +9,7 @@ using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
 namespace Masterplan.Rehearsal.Nodes.Commands;
 
 /// <summary>Answers as etcdctl 3.6 does, to the commands that activities use.</summary>
-public sealed class EtcdctlCommand(SimulatedMachine machine)
+internal sealed class EtcdctlCommand(SimulatedMachine machine)
 {
     private static readonly string[] Switches = ["prefix", "print-value-only", "no-password", "learner", "physical"];
     private static readonly string[] Options = ["endpoints", "cacert", "cert", "key", "command-timeout", "w", "peer-urls"];

@@ -8,7 +8,7 @@ using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
 
 namespace Masterplan.Rehearsal.Nodes.Commands;
 
-public sealed partial class EtcdctlData(EtcdMember member, bool isJson)
+internal sealed partial class EtcdctlData(EtcdMember member, bool isJson)
 {
     private Keyspace Keys => member.Cluster!.Keys;
 
@@ -98,7 +98,7 @@ public sealed partial class EtcdctlData(EtcdMember member, bool isJson)
         ("value", Convert.ToBase64String(pair.Value)));
 }
 
-public sealed class EtcdctlMembers(EtcdMember member, Dictionary<string, string> options)
+internal sealed class EtcdctlMembers(EtcdMember member, Dictionary<string, string> options)
 {
     private EtcdCluster Cluster => member.Cluster!;
 

@@ -7,7 +7,7 @@ using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
 
 namespace Masterplan.Rehearsal.Nodes.Commands;
 
-public sealed class EtcdutlCommand(SimulatedMachine machine)
+internal sealed class EtcdutlCommand(SimulatedMachine machine)
 {
     public Task<CommandResult> Run(Invocation invocation) => Task.FromResult(invocation.Arguments switch
     {

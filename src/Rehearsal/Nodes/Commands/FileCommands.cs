@@ -4,7 +4,7 @@ using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
 
 namespace Masterplan.Rehearsal.Nodes.Commands;
 
-public sealed class FileCommands(Disk disk, Artifacts artifacts)
+internal sealed class FileCommands(Disk disk, Artifacts artifacts)
 {
     public void AddTo(Dictionary<string, Func<Invocation, Task<CommandResult>>> programs)
     {

@@ -6,7 +6,7 @@ using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
 namespace Masterplan.Rehearsal.Nodes.Commands;
 
 /// <summary>A node's version of Flatcar, and the one on its passive partition.</summary>
-public sealed class FlatcarUpdates(Disk disk)
+internal sealed class FlatcarUpdates(Disk disk)
 {
     public const string UsualVersion = "4757.2.1";
 

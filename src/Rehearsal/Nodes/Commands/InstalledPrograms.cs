@@ -5,7 +5,7 @@ using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
 namespace Masterplan.Rehearsal.Nodes.Commands;
 
 /// <summary>The programs of a machine's image. A missing one stays missing until it is restored.</summary>
-public sealed class InstalledPrograms(SimulatedMachine machine)
+internal sealed class InstalledPrograms(SimulatedMachine machine)
 {
     private const string Folder = "/var/lib/missing-programs";
 

@@ -4,7 +4,7 @@ using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
 namespace Masterplan.Rehearsal.Nodes.Commands;
 
 /// <summary>sysctl and modprobe. Changed values are files below /run, which a reboot empties.</summary>
-public sealed class KernelCommands(SimulatedMachine machine)
+internal sealed class KernelCommands(SimulatedMachine machine)
 {
     private const string Values = "/run/sysctl";
     private const string Files = "/etc/sysctl.d";

@@ -5,7 +5,7 @@ using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
 
 namespace Masterplan.Rehearsal.Nodes.Commands;
 
-public sealed class SystemctlCommand(SimulatedMachine machine)
+internal sealed class SystemctlCommand(SimulatedMachine machine)
 {
     private Disk Disk => machine.Disk;
 

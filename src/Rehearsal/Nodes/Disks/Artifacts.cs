@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace Masterplan.Rehearsal.Nodes.Disks;
 
 /// <summary>Downloads nothing. A binary is one line with its program and version, and has the declared checksum.</summary>
-public sealed partial class Artifacts(Disk disk)
+internal sealed partial class Artifacts(Disk disk)
 {
     private static readonly Dictionary<string, string[]> ArchiveMembers = new(StringComparer.Ordinal)
     {
@@ -77,7 +77,7 @@ public sealed partial class Artifacts(Disk disk)
 }
 
 /// <summary>Registries and mirrors called private.* ask for the user "rehearsal" with the password "sesame". All others are open.</summary>
-public static class PasswordHosts
+internal static class PasswordHosts
 {
     private static readonly string Expected = $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes("rehearsal:sesame"))}";
 

@@ -3,7 +3,7 @@ using Masterplan.Rehearsal.Cloud.State;
 namespace Masterplan.Rehearsal.Nodes.Disks;
 
 /// <summary>Each change is one line of the journal before the call returns, so that a kill of the process loses nothing.</summary>
-public sealed class Disk : IDisposable
+internal sealed class Disk : IDisposable
 {
     private const int MostWastedBytes = 4 << 20;
     private const int MostLinks = 40;
@@ -196,7 +196,7 @@ public sealed class Disk : IDisposable
 }
 
 /// <summary>Owner is <c>user:group</c>. Sha512 is the declared hash of a download. A folder has neither link nor content.</summary>
-public sealed record DiskEntry(string Mode, string Owner, string? Sha512 = null, string? Link = null, byte[]? Content = null)
+internal sealed record DiskEntry(string Mode, string Owner, string? Sha512 = null, string? Link = null, byte[]? Content = null)
 {
     public static DiskEntry Plain { get; } = new("0644", "root:root");
 

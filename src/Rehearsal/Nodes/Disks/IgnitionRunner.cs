@@ -3,7 +3,7 @@ using Masterplan.Rehearsal.Kubernetes.Objects;
 namespace Masterplan.Rehearsal.Nodes.Disks;
 
 /// <summary>Applies configs of spec 3.3.0 and refuses others, as Ignition does.</summary>
-public sealed class IgnitionRunner(Disk disk, Artifacts artifacts)
+internal sealed class IgnitionRunner(Disk disk, Artifacts artifacts)
 {
     private static readonly string[] Known = ["ignition", "passwd", "storage", "files", "links", "systemd", "units"];
 
@@ -93,10 +93,10 @@ public sealed class IgnitionRunner(Disk disk, Artifacts artifacts)
         item["mode"] is { } mode ? "0" + Convert.ToString(mode.GetValue<int>() & 4095, 8).PadLeft(3, '0') : "0644";
 }
 
-public sealed class IgnitionException(string message) : Exception(message);
+internal sealed class IgnitionException(string message) : Exception(message);
 
 /// <summary>RFC 2397 data URLs.</summary>
-public static class DataUrl
+internal static class DataUrl
 {
     public static byte[] Decode(string source)
     {

@@ -4,7 +4,7 @@ using Masterplan.Rehearsal.Nodes.Processes;
 
 namespace Masterplan.Rehearsal.Nodes.Etcd;
 
-public sealed class EtcdCluster
+internal sealed class EtcdCluster
 {
     private readonly World _world;
     private readonly string _folder;

@@ -3,7 +3,7 @@ using Masterplan.Rehearsal.Nodes.Processes;
 
 namespace Masterplan.Rehearsal.Nodes.Etcd;
 
-public sealed class EtcdMember(SimulatedMachine machine, EtcdOptions options, string version, string dataFolder, bool isRestored)
+internal sealed class EtcdMember(SimulatedMachine machine, EtcdOptions options, string version, string dataFolder, bool isRestored)
 {
     public SimulatedMachine Machine => machine;
 
@@ -62,7 +62,7 @@ public sealed class EtcdMember(SimulatedMachine machine, EtcdOptions options, st
     }
 }
 
-public sealed class EtcdOptions
+internal sealed class EtcdOptions
 {
     private readonly ProgramFlags _flags;
     private readonly FileView _files;

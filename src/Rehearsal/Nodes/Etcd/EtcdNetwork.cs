@@ -3,7 +3,7 @@ using Masterplan.Rehearsal.Nodes.Processes;
 
 namespace Masterplan.Rehearsal.Nodes.Etcd;
 
-public sealed class EtcdNetwork(World world)
+internal sealed class EtcdNetwork(World world)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<Guid, EtcdCluster> _clusters = [];

@@ -4,7 +4,7 @@ using Masterplan.Rehearsal.Nodes.Processes;
 
 namespace Masterplan.Rehearsal.Nodes.Etcd;
 
-public static class EtcdProgram
+internal static class EtcdProgram
 {
     public static async Task Run(ProcessContext context, CancellationToken stop)
     {

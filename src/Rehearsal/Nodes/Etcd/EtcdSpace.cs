@@ -6,7 +6,7 @@ namespace Masterplan.Rehearsal.Nodes.Etcd;
 /// The size of a cluster's databases, and the alarm NOSPACE. As in etcd, a compaction turns history into unused space, a defragmentation
 /// returns one member's unused space, and the alarm stays until it is disarmed. Nothing compacts a full cluster by itself.
 /// </summary>
-public sealed class EtcdSpace(World world, EtcdCluster cluster)
+internal sealed class EtcdSpace(World world, EtcdCluster cluster)
 {
     public const string Exceeded = "etcdserver: mvcc: database space exceeded";
 

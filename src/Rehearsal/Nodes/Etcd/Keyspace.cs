@@ -3,7 +3,7 @@ using Masterplan.Rehearsal.Cloud.State;
 namespace Masterplan.Rehearsal.Nodes.Etcd;
 
 /// <summary>Each change is in the journal before the call returns, so that a kill loses only unconfirmed changes.</summary>
-public sealed class Keyspace : IKeyspace, IDisposable
+internal sealed class Keyspace : IKeyspace, IDisposable
 {
     private readonly Lock _gate = new();
     private readonly SortedDictionary<string, KeyValue> _keys = new(StringComparer.Ordinal);
@@ -111,7 +111,7 @@ public sealed class Keyspace : IKeyspace, IDisposable
 }
 
 /// <summary>A simulated etcd here, a real one in the lab.</summary>
-public interface IKeyspace
+internal interface IKeyspace
 {
     /// <summary>Followers have seen the change when this returns.</summary>
     KeyValue Put(string key, byte[] value);
@@ -123,15 +123,15 @@ public interface IKeyspace
 }
 
 /// <summary>Before is null for a new key, After for a deleted one.</summary>
-public sealed record KeyChange(long Revision, string Key, KeyValue? Before, KeyValue? After);
+internal sealed record KeyChange(long Revision, string Key, KeyValue? Before, KeyValue? After);
 
-public sealed record KeyValue(string Key, byte[] Value, long CreateRevision, long ModRevision, long Version);
+internal sealed record KeyValue(string Key, byte[] Value, long CreateRevision, long ModRevision, long Version);
 
 /// <summary>Another writer has changed the key. Read it again, then retry.</summary>
-public sealed class StaleKeyException(string key) : Exception($"Key '{key}' has been changed meanwhile.");
+internal sealed class StaleKeyException(string key) : Exception($"Key '{key}' has been changed meanwhile.");
 
 /// <summary>Stored among the cluster's keys, so that snapshots contain users and roles.</summary>
-public sealed class EtcdAccess
+internal sealed class EtcdAccess
 {
     private const string Root = "root";
     private const string Key = "\0access";

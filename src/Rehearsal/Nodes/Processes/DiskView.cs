@@ -3,7 +3,7 @@ using Masterplan.Rehearsal.Nodes.Disks;
 namespace Masterplan.Rehearsal.Nodes.Processes;
 
 /// <summary>Units see the whole disk, containers only their mounted paths.</summary>
-public sealed class DiskView(Disk disk, IReadOnlyList<(string Inside, string Outside, bool ReadOnly)>? mounts) : FileView
+internal sealed class DiskView(Disk disk, IReadOnlyList<(string Inside, string Outside, bool ReadOnly)>? mounts) : FileView
 {
     public override byte[]? Find(string path) => Outside(path) is { } real ? disk.Read(real) : null;
 
@@ -24,7 +24,7 @@ public sealed class DiskView(Disk disk, IReadOnlyList<(string Inside, string Out
     protected override string ModeOf(string path) => disk.Entry(Outside(path)!).Mode;
 }
 
-public abstract class FileView
+internal abstract class FileView
 {
     public byte[] Need(string path) => Find(path) ?? throw new RefusalException($"open {path}: no such file or directory");
 
@@ -45,7 +45,7 @@ public abstract class FileView
 }
 
 /// <summary>The program prints the message and exits.</summary>
-public sealed class RefusalException(string message, int exitCode = 1) : Exception(message)
+internal sealed class RefusalException(string message, int exitCode = 1) : Exception(message)
 {
     public int ExitCode { get; } = exitCode;
 }

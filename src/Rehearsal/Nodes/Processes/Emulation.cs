@@ -1,7 +1,7 @@
 namespace Masterplan.Rehearsal.Nodes.Processes;
 
 /// <summary>The flag --emulated-version of the API server, the controller manager and the scheduler.</summary>
-public static class Emulation
+internal static class Emulation
 {
     private const int MinorsBack = 3;
 

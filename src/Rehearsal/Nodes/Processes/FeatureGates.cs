@@ -3,7 +3,7 @@ using System.Reflection;
 namespace Masterplan.Rehearsal.Nodes.Processes;
 
 /// <summary>Flags/feature-gates.txt has the alpha and beta gates of Kubernetes 1.36. Every version knows the same ones here.</summary>
-public static class FeatureGates
+internal static class FeatureGates
 {
     private static readonly HashSet<string> Known = Load();
 

@@ -1,6 +1,6 @@
 namespace Masterplan.Rehearsal.Nodes.Processes;
 
-public sealed class Network
+internal sealed class Network
 {
     private readonly ConcurrentDictionary<string, SimulatedMachine> _machines = new(StringComparer.Ordinal);
 
@@ -49,7 +49,7 @@ public sealed class Network
 }
 
 /// <summary>A port stays taken until its process has ended.</summary>
-public sealed class PortTable(Signal changed)
+internal sealed class PortTable(Signal changed)
 {
     private readonly Lock _gate = new();
     private readonly List<Listener> _listeners = [];
@@ -108,7 +108,7 @@ public sealed class PortTable(Signal changed)
     }
 }
 
-public sealed class Signal
+internal sealed class Signal
 {
     private TaskCompletionSource _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

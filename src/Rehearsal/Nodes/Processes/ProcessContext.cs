@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Masterplan.Rehearsal.Nodes.Processes;
 
-public sealed class ProcessContext : ProgramStart
+internal sealed class ProcessContext : ProgramStart
 {
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly List<IDisposable> _held = [];
@@ -52,7 +52,7 @@ public sealed class ProcessContext : ProgramStart
         IsRestored ? Task.CompletedTask : World.Impose(Machine.Name, step, TimeSpan.FromSeconds(seconds), cancellationToken);
 }
 
-public class ProcessLog(TimeProvider clock)
+internal class ProcessLog(TimeProvider clock)
 {
     private const int Kept = 200;
     private readonly Lock _gate = new();
@@ -84,7 +84,7 @@ public class ProcessLog(TimeProvider clock)
 }
 
 /// <summary>Used on simulated nodes and on the real ones of the lab.</summary>
-public class ProgramStart(string program, IReadOnlyList<string> arguments, FileView files, ProcessLog log)
+internal class ProgramStart(string program, IReadOnlyList<string> arguments, FileView files, ProcessLog log)
 {
     public string Program { get; } = program;
 

@@ -3,7 +3,7 @@ using System.Reflection;
 namespace Masterplan.Rehearsal.Nodes.Processes;
 
 /// <summary>In Flags/*.txt, <c>?</c> marks a switch, and <c>&lt;1.37</c> or <c>&gt;=1.36</c> limits the versions.</summary>
-public sealed class ProgramFlags
+internal sealed class ProgramFlags
 {
     private static readonly ConcurrentDictionary<string, IReadOnlyList<Known>> Tables = new(StringComparer.Ordinal);
     private readonly Dictionary<string, List<string>> _values;

@@ -7,7 +7,7 @@ using Masterplan.Rehearsal.Nodes.Pods;
 namespace Masterplan.Rehearsal.Nodes.Processes;
 
 /// <summary>A program runs until it is stopped, or fails with a <see cref="RefusalException"/>.</summary>
-public static class ProgramTable
+internal static class ProgramTable
 {
     /// <summary>Null for programs that only have to run.</summary>
     public static Func<ProcessContext, CancellationToken, Task>? Find(string program) => program switch
@@ -53,7 +53,7 @@ public static class ProgramTable
 }
 
 /// <summary>Returns a program's version, or fails as its execution would.</summary>
-public static class Binaries
+internal static class Binaries
 {
     /// <summary>The exit code that systemd reports for it.</summary>
     public const int CannotExecute = 203;

@@ -2,7 +2,7 @@ using Masterplan.Rehearsal.Latencies;
 
 namespace Masterplan.Rehearsal.Nodes.Processes;
 
-public sealed class SimulatedProcess(ProcessContext context, CancellationToken power) : IDisposable
+internal sealed class SimulatedProcess(ProcessContext context, CancellationToken power) : IDisposable
 {
     private readonly CancellationTokenSource _stop = CancellationTokenSource.CreateLinkedTokenSource(power);
 

@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace Masterplan.Rehearsal.Nodes.Processes;
 
 /// <summary>Checks certificates as Go's TLS does, with the same messages.</summary>
-public static class Trust
+internal static class Trust
 {
     public const string ServerUsage = "1.3.6.1.5.5.7.3.1";
     public const string ClientUsage = "1.3.6.1.5.5.7.3.2";

@@ -8,7 +8,7 @@ using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
 namespace Masterplan.Rehearsal.Nodes.Traffic;
 
 /// <summary>A reboot clears each of them.</summary>
-public enum NetworkFault
+internal enum NetworkFault
 {
     LostRoutes,
     DroppedVxlan,
@@ -39,7 +39,7 @@ public enum NetworkFault
 }
 
 /// <summary>One machine's part of the data plane. Unlike on a real node, routes and rules end with the program that wrote them.</summary>
-public sealed class NetworkStack(SimulatedMachine machine)
+internal sealed class NetworkStack(SimulatedMachine machine)
 {
     internal const int UsualMtu = 1500;
 

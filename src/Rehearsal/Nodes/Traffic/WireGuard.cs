@@ -6,7 +6,7 @@ using static Masterplan.Rehearsal.Nodes.Commands.CommandTable;
 namespace Masterplan.Rehearsal.Nodes.Traffic;
 
 /// <summary>What happens to a pod's packet on its way to another machine.</summary>
-public enum Passage
+internal enum Passage
 {
     PlainText,
     Encrypted,
@@ -22,7 +22,7 @@ public enum Passage
 }
 
 /// <summary>Does the work of wireguard.sh. Keys are on the disk, and everything else ends with a reboot.</summary>
-public sealed class WireGuard(SimulatedMachine machine)
+internal sealed class WireGuard(SimulatedMachine machine)
 {
     private const string AppliedFile = "/run/masterplan-wireguard";
     private const string Folder = "/etc/wireguard";

@@ -2,7 +2,7 @@ using Masterplan.Rehearsal.Nodes.Processes;
 
 namespace Masterplan.Rehearsal.Nodes.Units;
 
-public sealed class Unit(SimulatedMachine machine, string name)
+internal sealed class Unit(SimulatedMachine machine, string name)
 {
     private readonly Lock _gate = new();
     private CancellationTokenSource? _stopping;

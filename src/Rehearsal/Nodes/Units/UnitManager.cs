@@ -3,7 +3,7 @@ using Masterplan.Rehearsal.Nodes.Disks;
 
 namespace Masterplan.Rehearsal.Nodes.Units;
 
-public sealed class UnitManager(SimulatedMachine machine)
+internal sealed class UnitManager(SimulatedMachine machine)
 {
     private readonly ConcurrentDictionary<string, Unit> _units = new(StringComparer.Ordinal);
 
@@ -83,7 +83,7 @@ public sealed class UnitManager(SimulatedMachine machine)
 }
 
 /// <summary>A systemd unit with its drop-ins. Knows only the settings that rendered units use.</summary>
-public sealed class UnitFile
+internal sealed class UnitFile
 {
     private const string Folder = "/etc/systemd/system";
     private static readonly string[] Vendor = ["containerd.service", "flanneld.service", "locksmithd.service", "update-engine.service"];

@@ -13,7 +13,7 @@ public sealed class BuiltCluster : IAsyncLifetime
     private LabDoors? doors;
     private string spec = "";
 
-    public static ClusterPlan Plan { get; } = new(ClusterSpecReader.Read($"artifacts: {{ mirror: \"{Mirror.Address}\" }}", "lab"));
+    internal static ClusterPlan Plan { get; } = new(ClusterSpecReader.Read($"artifacts: {{ mirror: \"{Mirror.Address}\" }}", "lab"));
 
     public LabCloud Cloud => cloud!;
 
@@ -61,7 +61,7 @@ public sealed class BuiltCluster : IAsyncLifetime
     public Task MeetAnewAsync(string node) => doors!.ForgetAsync(Plan.Name, node);
 
     /// <summary>Masterplan's verdict on an etcd cluster, asked of the first master that is on.</summary>
-    public async Task<EtcdHealth> HealthAsync(EtcdCluster cluster)
+    internal async Task<EtcdHealth> HealthAsync(EtcdCluster cluster)
     {
         var masters = Plan.Masters.Select(node => KeyValuePair.Create(node.Name, AddressOf(node.Name))).ToList();
         await using var node = await doors!.OpenAsync(doors.Target(Plan.Name, FirstMaster.Machine.Name, FirstMaster.Machine.Address));
@@ -87,7 +87,7 @@ public sealed class BuiltCluster : IAsyncLifetime
         (await Tool.TryAsync("kubectl", $"--kubeconfig={Kubeconfig}", "--request-timeout=5s", "get", "nodes", "--no-headers")).Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
 
     /// <summary>etcdctl on the first master that is on, with the certificate of the cluster's own clients.</summary>
-    public Task<(int Code, string Output, string Error)> EtcdctlAsync(EtcdCluster cluster, params string[] command)
+    internal Task<(int Code, string Output, string Error)> EtcdctlAsync(EtcdCluster cluster, params string[] command)
     {
         var endpoints = string.Join(',', Plan.Masters.Select(node => $"https://{AddressOf(node.Name)}:{cluster.ClientPort}"));
         return FirstMaster.TryAsync(

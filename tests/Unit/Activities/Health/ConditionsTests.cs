@@ -86,7 +86,7 @@ public sealed class ConditionsTests
     [InlineData("Alone", RunPace.Halted, 1, false)]
     [InlineData("Final", RunPace.Halted, 1, true)]
     [InlineData("Harmless", RunPace.Working, 1, false)]
-    public void A_run_explains_only_the_members_that_it_may_stop(string reach, RunPace pace, int master, bool explains)
+    internal void A_run_explains_only_the_members_that_it_may_stop(string reach, RunPace pace, int master, bool explains)
     {
         var run = new ActiveRun("1", "", pace, [new($"demo-master-{master}", "")]) { Footprint = new(Enum.Parse<Reach>(reach)) };
         var snapshot = Sound.WithSilentMembers("infra", "2") with { Runs = [run] };

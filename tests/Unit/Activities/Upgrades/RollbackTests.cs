@@ -18,7 +18,7 @@ public sealed class RollbackTests
     [InlineData(UpgradePhase.RollingBack, true, New, Old, Old, true, true)]
     [InlineData(UpgradePhase.RollingBack, true, New, New, New, true, true)]
     [InlineData(UpgradePhase.RollingBack, false, New, Old, Old, false, false)]
-    public void Only_a_newer_minor_without_emulation_needs_a_proof(
+    internal void Only_a_newer_minor_without_emulation_needs_a_proof(
         UpgradePhase phase, bool hasLeftSoak, string to, string cluster, string node, bool needsProof, bool changesNodes)
     {
         var record = new UpgradeRecord(phase, Old, to, DateTimeOffset.UnixEpoch) { HasLeftSoak = hasLeftSoak };

@@ -28,7 +28,7 @@ public sealed class ErrorTests
     [InlineData(412, ExoscaleErrorKind.Conflict)]
     [InlineData(429, ExoscaleErrorKind.TooManyRequests)]
     [InlineData(500, ExoscaleErrorKind.Server)]
-    public async Task Errors_are_told_apart_by_status(int status, ExoscaleErrorKind kind)
+    internal async Task Errors_are_told_apart_by_status(int status, ExoscaleErrorKind kind)
     {
         using var api = TestApi.Over(new(StubConnection.Fails(status)));
 

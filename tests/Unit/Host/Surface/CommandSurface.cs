@@ -41,7 +41,7 @@ internal static partial class CommandSurface
     private static IEnumerable<string> ExitCodeLines()
     {
         var named = typeof(ExitCodes).GetFields().Select(field => $"exit-code {field.GetValue(null)}: {field.Name}");
-        var faults = typeof(MasterplanException).Assembly.GetExportedTypes().Append(typeof(DataFolderException))
+        var faults = typeof(MasterplanException).Assembly.GetTypes().Append(typeof(DataFolderException))
             .Where(type => type.IsSubclassOf(typeof(MasterplanException)) && !type.IsAbstract);
         return named.Concat(faults.Select(type => $"exit-code {ExitCodes.Of(Create(type))}: {type.Name}"));
     }

@@ -40,15 +40,15 @@ public sealed class TestCluster : IAsyncDisposable
 
     public TestPki InfraCa { get; } = new("infra-etcd-ca");
 
-    public IReadOnlyList<Machine> Masters { get; }
+    internal IReadOnlyList<Machine> Masters { get; }
 
-    public IReadOnlyList<Machine> Workers { get; }
+    internal IReadOnlyList<Machine> Workers { get; }
 
-    public IEnumerable<Machine> All => Masters.Concat(Workers);
+    internal IEnumerable<Machine> All => Masters.Concat(Workers);
 
-    public SimulatedNodes Nodes { get; private set; }
+    internal SimulatedNodes Nodes { get; private set; }
 
-    public LatencyLog Latencies { get; } = new();
+    internal LatencyLog Latencies { get; } = new();
 
     public HoldingClock Clock { get; } = new();
 
@@ -56,7 +56,7 @@ public sealed class TestCluster : IAsyncDisposable
 
     public string AdminConfig => KubernetesCa.Kubeconfig($"https://{Masters[0].Address}:6443", "kubernetes-admin", "system:masters");
 
-    public SimulatedMachine Node(Machine machine) => Nodes.Find(machine.Id)!;
+    internal SimulatedMachine Node(Machine machine) => Nodes.Find(machine.Id)!;
 
     /// <summary>Another process on the same folder, as after a kill.</summary>
     public async Task Restart()
@@ -88,11 +88,11 @@ public sealed class TestCluster : IAsyncDisposable
             (await Run(machine, "systemctl", "enable", "--now", "flanneld", "kubelet")).Error.ShouldBe(string.Empty);
     }
 
-    public Task<Activities.Nodes.Connections.CommandResult> Etcdctl(Machine on, params string[] words) => Run(
+    internal Task<Activities.Nodes.Connections.CommandResult> Etcdctl(Machine on, params string[] words) => Run(
         on, ["etcdctl", "--endpoints", "https://127.0.0.1:2379", "--cacert", "/etc/infra-etcd/pki/ca.crt", "--cert", "/etc/infra-etcd/pki/server.crt", "--key", "/etc/infra-etcd/pki/server.key", .. words]);
 
     /// <summary>Outside of the test's own context, because conditions block until they have the result.</summary>
-    public Task<Activities.Nodes.Connections.CommandResult> Run(Machine on, params string[] argv) =>
+    internal Task<Activities.Nodes.Connections.CommandResult> Run(Machine on, params string[] argv) =>
         Task.Run(() => Node(on).Commands.RunAsync(argv, null, CancellationToken.None));
 
     public async Task Until(Func<bool> condition, string what, int seconds = 180)

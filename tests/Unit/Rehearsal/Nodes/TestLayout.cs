@@ -4,7 +4,7 @@ using Masterplan.Rehearsal.Nodes;
 namespace Masterplan.Rehearsal.Tests.Nodes;
 
 /// <summary>The files of one node.</summary>
-public sealed class TestLayout(TestCluster cluster, SimulatedMachine node)
+internal sealed class TestLayout(TestCluster cluster, SimulatedMachine node)
 {
     private const string Sha = "aa";
 

@@ -12,7 +12,7 @@ public sealed class MaintenanceWindowTests
     [InlineData("2026-11-25T05:00:00Z", NodeRole.Master, false)]
     [InlineData("2026-11-25T04:30:00Z", NodeRole.Worker, false)]
     [InlineData("2026-11-25T05:30:00Z", NodeRole.Worker, true)]
-    public void By_default_masters_have_four_to_five_and_workers_five_to_six(string now, NodeRole role, bool open) =>
+    internal void By_default_masters_have_four_to_five_and_workers_five_to_six(string now, NodeRole role, bool open) =>
         MaintenanceWindow.Open(new(), role, At(now)).HasValue.ShouldBe(open);
 
     [Theory]

@@ -72,7 +72,7 @@ public sealed class MasterRepairPolicyTests
     [InlineData(InstanceState.Error, null, 24, true)]
     [InlineData(null, null, 24, true)]
     [InlineData(null, null, 23, false)]
-    public void A_machine_is_replaced_after_its_boot_and_once_a_day(
+    internal void A_machine_is_replaced_after_its_boot_and_once_a_day(
         InstanceState? state, int? minutesToBoot, int hoursSinceLast, bool isReplaced)
     {
         var attempt = Booted with { BootEnds = minutesToBoot is { } minutes ? Now.AddMinutes(minutes) : null };

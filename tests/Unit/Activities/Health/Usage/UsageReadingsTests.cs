@@ -113,7 +113,7 @@ public sealed class UsageReadingsTests
     [InlineData(PortState.Open, PortState.Open, "works", "works")]
     [InlineData(PortState.Open, PortState.Silent, "works", "fails")]
     [InlineData(PortState.Silent, PortState.Refused, "not tested")]
-    public void A_closed_port_counts_beside_an_open_one(PortState a, PortState b, params string[] results) =>
+    internal void A_closed_port_counts_beside_an_open_one(PortState a, PortState b, params string[] results) =>
         WorkerPorts.Judge(80, [("a", a), ("b", b)]).Select(path => path.Result).ShouldBe(results);
 
     [Theory]

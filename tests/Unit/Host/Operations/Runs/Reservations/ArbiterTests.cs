@@ -54,7 +54,7 @@ public sealed class ArbiterTests
     [InlineData("certificate-renewal", "drain-cleanup", RunPace.Halted, true)]
     [InlineData("cluster-upgrade", "a user's workflow", RunPace.Working, true)]
     [InlineData("cluster-teardown", "a user's workflow", RunPace.Halted, true)]
-    public void A_run_starts_only_beside_runs_that_it_cannot_disturb(string starting, string active, RunPace pace, bool starts) =>
+    internal void A_run_starts_only_beside_runs_that_it_cannot_disturb(string starting, string active, RunPace pace, bool starts) =>
         (Work(Run("1", active, pace, [])).Obstacle(starting) is null).ShouldBe(starts);
 
     [Theory]
@@ -79,7 +79,7 @@ public sealed class ArbiterTests
     [InlineData("master", RunPace.Working, false)]
     [InlineData("master", RunPace.Halted, true)]
     [InlineData("worker", RunPace.Working, true)]
-    public void A_run_that_stopped_at_a_master_does_not_continue_during_a_renewal(string node, RunPace renewal, bool continues)
+    internal void A_run_that_stopped_at_a_master_does_not_continue_during_a_renewal(string node, RunPace renewal, bool continues)
     {
         var work = Work(Run("1", "os-maintenance", RunPace.Halted, [new(node, "node-reboot")]), Run("2", "certificate-renewal", renewal, []));
         (work.ObstacleToContinue("1") is null).ShouldBe(continues);
@@ -101,7 +101,7 @@ public sealed class ArbiterTests
     [InlineData("cluster-rollback", RunPace.Halted, true)]
     [InlineData("master-replace", RunPace.Working, false)]
     [InlineData("certificate-renewal", RunPace.Halted, false)]
-    public void Only_the_recovery_of_masters_gets_the_lock_of_a_half_configured_one(string asking, RunPace holder, bool gets)
+    internal void Only_the_recovery_of_masters_gets_the_lock_of_a_half_configured_one(string asking, RunPace holder, bool gets)
     {
         var situation = Of(Run("1", "cluster-bootstrap", holder, []), Run("2", asking, RunPace.Working, []));
         Arbiter.Decide(new Request.BorrowLock("2", "1/master"), situation).IsYes.ShouldBe(gets);
@@ -112,7 +112,7 @@ public sealed class ArbiterTests
     [InlineData("os-maintenance", RunPace.Halted, 1, 5)]
     [InlineData("cluster-upgrade", RunPace.Waiting, 3, 5)]
     [InlineData("cluster-upgrade", RunPace.Working, 3, 3)]
-    public void The_autoscaler_gets_the_limits_that_the_other_run_leaves(string active, RunPace pace, int min, int max)
+    internal void The_autoscaler_gets_the_limits_that_the_other_run_leaves(string active, RunPace pace, int min, int max)
     {
         var plan = new ClusterPlan(ClusterSpecReader.Read("workers: { count: 3 }", "demo"));
         var pool = plan.Spec.Workers with { Autoscale = new() { Min = 1, Max = 5 } };
@@ -141,7 +141,7 @@ public sealed class ArbiterTests
     [InlineData("cluster-rollback", "a user's workflow", RunPace.Waiting, false)]
     [InlineData("cluster-restore", "a user's workflow", RunPace.Halted, true)]
     [InlineData("worker-repair", "a user's workflow", RunPace.Halted, false)]
-    public void Recovery_starts_beside_routine_and_cancels_only_what_is_in_its_way(string starting, string active, RunPace pace, bool cancels)
+    internal void Recovery_starts_beside_routine_and_cancels_only_what_is_in_its_way(string starting, string active, RunPace pace, bool cancels)
     {
         var verdict = Work(Run("1", active, pace, [])).Ask(starting);
         (verdict.IsYes, verdict.Cancels.Count).ShouldBe((true, cancels ? 1 : 0));
@@ -154,7 +154,7 @@ public sealed class ArbiterTests
     [InlineData("worker-add", RunPace.Halted, "other", true, true)]
     [InlineData("worker-add", RunPace.Waiting, "other", true, false)]
     [InlineData("cluster-backup", RunPace.Working, "other", true, true)]
-    public void A_repair_leaves_a_node_to_the_run_that_holds_it(string active, RunPace pace, string held, bool restarts, bool replaces)
+    internal void A_repair_leaves_a_node_to_the_run_that_holds_it(string active, RunPace pace, string held, bool restarts, bool replaces)
     {
         var situation = Of(Run("1", active, pace, [new(held, "node-upgrade")]));
         Arbiter.Decide(new Request.Repair("2", "dead", Replaces: false), situation).IsYes.ShouldBe(restarts);
@@ -166,7 +166,7 @@ public sealed class ArbiterTests
     [InlineData("1", RunPace.Waiting, true, true)]
     [InlineData("1/master", RunPace.Halted, false, true)]
     [InlineData("an ended run", RunPace.Halted, false, false)]
-    public void Only_a_resting_run_lends_its_lock_and_no_repair_waits_for_a_master(string owner, RunPace pace, bool lends, bool repairs)
+    internal void Only_a_resting_run_lends_its_lock_and_no_repair_waits_for_a_master(string owner, RunPace pace, bool lends, bool repairs)
     {
         var situation = Of(Run("1", "cluster-bootstrap", pace, []), Run("2", "worker-repair", RunPace.Working, []));
         Arbiter.Decide(new Request.BorrowLock("2", owner), situation).IsYes.ShouldBe(lends);
@@ -178,7 +178,7 @@ public sealed class ArbiterTests
     [InlineData("worker-repair", RunPace.Waiting, false)]
     [InlineData("cluster-upgrade", RunPace.Halted, false)]
     [InlineData("cluster-upgrade", RunPace.Waiting, false)]
-    public void A_users_run_lends_its_lock_only_while_halted_and_never_to_routine_work(string asking, RunPace pace, bool lends)
+    internal void A_users_run_lends_its_lock_only_while_halted_and_never_to_routine_work(string asking, RunPace pace, bool lends)
     {
         var situation = Of(Run("1", "a user's workflow", pace, []), Run("2", asking, RunPace.Working, []));
         Arbiter.Decide(new Request.BorrowLock("2", "1"), situation).IsYes.ShouldBe(lends);
@@ -204,7 +204,7 @@ public sealed class ArbiterTests
     [InlineData("a user's workflow", RunPace.Halted, false, false)]
     [InlineData("a user's workflow", RunPace.Halted, true, true)]
     [InlineData("a user's workflow", RunPace.Waiting, true, false)]
-    public void A_schedule_starts_only_a_run_that_gets_the_lock(string holder, RunPace pace, bool isRecovery, bool starts)
+    internal void A_schedule_starts_only_a_run_that_gets_the_lock(string holder, RunPace pace, bool isRecovery, bool starts)
     {
         var request = new Request.ExpectLock("1", isRecovery);
 
