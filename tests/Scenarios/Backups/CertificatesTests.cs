@@ -4,7 +4,6 @@ using System.Text.Json;
 using Masterplan.Activities.Certificates.Keys;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
-using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Rehearsals.Harness;

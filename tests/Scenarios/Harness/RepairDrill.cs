@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Clusters.Records;
-using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Runs;

@@ -1,4 +1,3 @@
-using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Exoscale.SecurityGroups;
 using Masterplan.Rehearsals.Harness;

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Host.Tests.Operations.Runs.Webhooks;
 using Masterplan.Host.Tests.Web;

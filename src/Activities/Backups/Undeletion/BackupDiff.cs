@@ -1,5 +1,4 @@
 using Masterplan.Activities.Backups.Drills;
-using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Workflows.Scopes;
 

@@ -1,5 +1,3 @@
-using Masterplan.Activities.Clusters.Records;
-
 namespace Masterplan.Activities.Clusters.Specs;
 
 internal static class ResourceKinds

@@ -1,5 +1,4 @@
 using Masterplan.Activities.Clusters.Records;
-using Masterplan.Activities.Safeguards.Frames;
 using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;

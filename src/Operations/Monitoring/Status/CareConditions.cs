@@ -1,4 +1,3 @@
-using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Notifications;
 using Masterplan.Activities.Safeguards.Reservations;

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Rehearsal.Kubernetes.Objects;

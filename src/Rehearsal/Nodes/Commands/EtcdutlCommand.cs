@@ -1,5 +1,4 @@
 using System.IO.Hashing;
-using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Rehearsal.Kubernetes.Objects;
 using Masterplan.Rehearsal.Nodes.Etcd;

@@ -1,4 +1,3 @@
-using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Rehearsal.Kubernetes.Api;
 using Masterplan.Rehearsal.Kubernetes.Objects;
@@ -176,12 +175,6 @@ internal sealed class NetworkStack(SimulatedMachine machine)
             case ["ip", "link", "set", "dev", "veth0", "type", "bridge_slave", "hairpin", var mode]:
                 Set(NetworkFault.NoHairpin, mode == "off");
                 return Ok();
-            case ["iptables", "-t", "raw", "-I" or "-A" or "-D", "PREROUTING", .., var port, "-j", "DROP"] when port == $"{VxlanPort}":
-                Set(NetworkFault.DroppedVxlan, !argv.Contains("-D"));
-                return Ok();
-            case ["iptables", "-t", "nat", "-I" or "-D", "POSTROUTING", "-j", "MASQUERADE"]:
-                Set(NetworkFault.MasqueradedPods, !argv.Contains("-D"));
-                return Ok();
             case ["ip", "route", "add", "blackhole", var range] when IPNetwork.TryParse(range, out _):
                 Blackhole = range;
                 return Ok();
@@ -198,7 +191,22 @@ internal sealed class NetworkStack(SimulatedMachine machine)
                 Set(NetworkFault.RenamedChain);
                 return Ok();
             default:
-                return WireGuard.Run(argv);
+                return RunIptables(argv) ?? WireGuard.Run(argv);
+        }
+    }
+
+    private CommandResult? RunIptables(string[] argv)
+    {
+        switch (argv)
+        {
+            case ["iptables", "-t", "raw", "-I" or "-A" or "-D", "PREROUTING", .., var port, "-j", "DROP"] when port == $"{VxlanPort}":
+                Set(NetworkFault.DroppedVxlan, !argv.Contains("-D"));
+                return Ok();
+            case ["iptables", "-t", "nat", "-I" or "-D", "POSTROUTING", "-j", "MASQUERADE"]:
+                Set(NetworkFault.MasqueradedPods, !argv.Contains("-D"));
+                return Ok();
+            default:
+                return null;
         }
     }
 

@@ -1,4 +1,3 @@
-using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Safeguards.Reservations;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Teardown;

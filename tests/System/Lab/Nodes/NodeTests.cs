@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Commands;
 using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Programs;

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Rehearsal.Nodes.Client;
 using Microsoft.AspNetCore.Builder;

@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Clusters.Records;
-using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Programs;
 using Masterplan.Activities.Nodes.Ssh;

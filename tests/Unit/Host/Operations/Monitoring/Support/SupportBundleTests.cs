@@ -6,7 +6,6 @@ using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Composition;
 using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Health.Notifications;
-using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Operations.Access;
