@@ -1,3 +1,5 @@
+using System.Reflection;
+
 namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>
@@ -21,28 +23,20 @@ internal enum AddOnPlacement
     AnyNode,
 }
 
+/// <summary>Registers an add-on from its own file. Loading every type of the assembly instead would slow down each command.</summary>
+[AttributeUsage(AttributeTargets.Assembly, AllowMultiple = true)]
+internal sealed class AddOnAttribute(Type type) : Attribute
+{
+    public Type Type => type;
+}
+
 internal static class AddOnCatalog
 {
-    private const string Manifests = "AddOns/";
-
-    /// <summary>Ordered by name. The manifest metrics-server.yaml has the record MetricsServerAddOn.</summary>
-    public static IReadOnlyList<IAddOn> All { get; } = Load();
-
-    /// <summary>Looks the records up by name, because loading every type of the assembly would slow down each command.</summary>
-    private static List<IAddOn> Load()
-    {
-        var assembly = typeof(AddOnCatalog).Assembly;
-        var manifests = assembly.GetManifestResourceNames().Where(name => name.StartsWith(Manifests, StringComparison.Ordinal));
-        var addOns = new List<IAddOn>();
-        foreach (var manifest in manifests.Order(StringComparer.Ordinal))
-        {
-            var record = Path.GetFileNameWithoutExtension(manifest).Replace("-", "", StringComparison.Ordinal) + "AddOn";
-            var type = assembly.GetType(
-                $"Masterplan.Activities.AddOns.{record}", throwOnError: false, ignoreCase: true)
-                ?? throw new InvalidOperationException($"The manifest {manifest} has no record named {record}.");
-            addOns.Add((IAddOn)Activator.CreateInstance(type)!);
-        }
-
-        return addOns;
-    }
+    /// <summary>Ordered by name.</summary>
+    public static IReadOnlyList<IAddOn> All { get; } =
+    [
+        .. typeof(AddOnCatalog).Assembly.GetCustomAttributes<AddOnAttribute>()
+            .OrderBy(addOn => addOn.Type.Name, StringComparer.OrdinalIgnoreCase)
+            .Select(addOn => (IAddOn)Activator.CreateInstance(addOn.Type)!),
+    ];
 }

@@ -1,6 +1,9 @@
 using Masterplan.Activities.Certificates.Keys;
 using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Workflows.Steps;
+
+[assembly: AddOn(typeof(ClusterAutoscalerAddOn))]
 
 namespace Masterplan.Activities.Kubernetes.AddOns;
 

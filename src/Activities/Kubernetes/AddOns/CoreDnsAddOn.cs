@@ -1,7 +1,10 @@
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Activities.Workflows.Steps;
+
+[assembly: AddOn(typeof(CoreDnsAddOn))]
 
 namespace Masterplan.Activities.Kubernetes.AddOns;
 

@@ -1,5 +1,8 @@
 using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Workflows.Scopes;
+
+[assembly: AddOn(typeof(IngressAddOn))]
 
 namespace Masterplan.Activities.Kubernetes.AddOns;
 

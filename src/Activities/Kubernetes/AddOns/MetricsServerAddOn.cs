@@ -1,5 +1,8 @@
 using Masterplan.Activities.Certificates.Keys;
 using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Kubernetes.AddOns;
+
+[assembly: AddOn(typeof(MetricsServerAddOn))]
 
 namespace Masterplan.Activities.Kubernetes.AddOns;
 

@@ -1,4 +1,7 @@
 using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Kubernetes.AddOns;
+
+[assembly: AddOn(typeof(NetworkPoliciesAddOn))]
 
 namespace Masterplan.Activities.Kubernetes.AddOns;
 

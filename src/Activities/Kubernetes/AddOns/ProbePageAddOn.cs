@@ -1,4 +1,7 @@
 using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Kubernetes.AddOns;
+
+[assembly: AddOn(typeof(ProbePageAddOn))]
 
 namespace Masterplan.Activities.Kubernetes.AddOns;
 

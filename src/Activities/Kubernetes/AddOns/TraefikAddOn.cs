@@ -1,6 +1,9 @@
 using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Kubernetes.Workloads;
 using Masterplan.Activities.Workflows.Scopes;
+
+[assembly: AddOn(typeof(TraefikAddOn))]
 
 namespace Masterplan.Activities.Kubernetes.AddOns;
 

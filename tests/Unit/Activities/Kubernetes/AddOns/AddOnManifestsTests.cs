@@ -13,6 +13,14 @@ public sealed class AddOnManifestsTests
 
     public static TheoryData<string> Names => [.. AddOnManifests.All];
 
+    [Fact]
+    public void Each_manifest_has_a_registered_add_on()
+    {
+        var manifests = Directory.GetFiles(Repository.PathOf("src/Activities/Kubernetes/AddOns"), "*.yaml");
+
+        AddOn.All.Select(addOn => addOn.Name).ShouldBe(manifests.Select(Path.GetFileNameWithoutExtension).Order(StringComparer.Ordinal));
+    }
+
     [Theory]
     [MemberData(nameof(Names))]
     public void The_objects_of_an_add_on_are_as_in_its_golden_file(string name) =>
