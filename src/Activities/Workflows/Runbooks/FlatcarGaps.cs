@@ -33,22 +33,20 @@ internal static partial class FlatcarGaps
         .SelectMany(gap => gap.Names.Split(' ').Select(name => KeyValuePair.Create(name, gap.Advice)))
         .ToDictionary(StringComparer.Ordinal);
 
-    private static readonly string[] Devices = ["/dev/tcp", "/dev/udp"];
-
     /// <summary>One warning for each thing that the command needs. The files are those that the spec writes to the node.</summary>
     public static List<string> WarningsFor(string command, IEnumerable<string> files)
     {
-        var calls = ShellCalls.Of(command.ReplaceLineEndings("\n"));
+        var commands = ShellPlaces.CommandsOf(ListOrPattern().Replace(command.ReplaceLineEndings("\n"), ""));
         var devices =
-            from device in Devices
-            where calls.Files.Exists(file => file.StartsWith($"{device}/", StringComparison.Ordinal))
-            select $"The command needs {device}, which Flatcar's bash lacks. Use socat, nc or curl.";
+            from redirection in Redirection().Matches(command)
+            select $"The command needs {redirection.Groups["device"]}, which Flatcar's bash lacks. Use socat, nc or curl.";
 
         // /opt/bin is in the command's PATH. A command that checks for a program has another way.
         var installed = files.Concat(OwnProgram().Matches(command).Select(path => path.Value));
-        var provided = installed.Where(path => OwnProgram().IsMatch(path)).Concat(calls.Sought).Select(Path.GetFileName);
+        var known = SoughtOrDefined().Matches(command).Select(found => found.Groups["name"].Value);
+        var provided = installed.Where(path => OwnProgram().IsMatch(path)).Concat(known).Select(Path.GetFileName);
         var programs =
-            from program in calls.Programs.Except(provided)
+            from program in commands.Select(ProgramOf).Except(provided)
             let name = SystemFolder().Replace(program, "")
             let advice = AdviceByName.GetValueOrDefault(Version().Replace(name, ""))
             where advice is not null
@@ -56,6 +54,23 @@ internal static partial class FlatcarGaps
 
         return [.. devices.Concat(programs).Distinct()];
     }
+
+    private static string ProgramOf(IReadOnlyList<string> words) =>
+        BeforeProgram().Replace($"{string.Join(' ', words)} ", "").Split(' ')[0];
+
+    /// <summary>Keywords, assignments, and the usual programs that start another one, with their options.</summary>
+    [GeneratedRegex(@"\A((-[ugI] \S+|if|then|elif|else|do|while|until|[!{]|sudo|env|timeout|nice|xargs|exec|time|\w+=\S*|[-\d]\S*) )*")]
+    private static partial Regex BeforeProgram();
+
+    /// <summary>The items of an array and the patterns of a case look like commands.</summary>
+    [GeneratedRegex(@"=\([^()]*\)|(?<=(\bin|;;) +|^ *)\(?[\w|*. -]+\)", RegexOptions.Multiline)]
+    private static partial Regex ListOrPattern();
+
+    [GeneratedRegex(@"(\b(command -v|which|type|hash|function) (?<name>[\w.+-]+))|(?<![\w.+-])(?<name>[\w.+-]+) ?\(\)")]
+    private static partial Regex SoughtOrDefined();
+
+    [GeneratedRegex("[<>] *[\"']?(?<device>/dev/(tcp|udp))/")]
+    private static partial Regex Redirection();
 
     [GeneratedRegex(@"/opt/bin/[\w.+-]+")]
     private static partial Regex OwnProgram();

@@ -8,9 +8,18 @@ internal sealed partial class ShellPlaces(string script)
 {
     private readonly Stack<Level> _levels = new([new Level("")]);
     private readonly Queue<Level> _documents = new();
+    private readonly List<IReadOnlyList<string>> _commands = [];
     private int _at;
 
     private Level Current => _levels.Peek();
+
+    /// <summary>The words of each command, with their quotes. Quoted text and here-documents contain no commands.</summary>
+    public static List<IReadOnlyList<string>> CommandsOf(string script)
+    {
+        var places = new ShellPlaces($"{script}\n");
+        places.At(script.Length + 1);
+        return places._commands;
+    }
 
     /// <summary>Positions must ascend.</summary>
     public ShellPlace At(int position)
@@ -82,7 +91,7 @@ internal sealed partial class ShellPlaces(string script)
         _at += token.Length;
         Current.EndWord();
         if (token is not (" " or "\t" or "\\\n"))
-            Current.Words.Clear();
+            EndCommand();
         if (token == Current.End)
             _levels.Pop();
         else if (token == "(")
@@ -90,6 +99,13 @@ internal sealed partial class ShellPlaces(string script)
         else if (token == "\n")
             BeginDocument();
         return true;
+    }
+
+    private void EndCommand()
+    {
+        if (!Current.IsArithmetic)
+            _commands.Add([.. Current.Words]);
+        Current.Words.Clear();
     }
 
     private void Open(string token)

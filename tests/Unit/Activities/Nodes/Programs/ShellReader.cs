@@ -1,6 +1,7 @@
+using System.Text;
 using System.Text.RegularExpressions;
 
-namespace Masterplan.Activities.Nodes.Programs;
+namespace Masterplan.Activities.Tests.Nodes.Programs;
 
 /// <summary>One simple command. Its words have no quotes, and a word that is computed contains a dollar sign.</summary>
 internal sealed class ShellCommand

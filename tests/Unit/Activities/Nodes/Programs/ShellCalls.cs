@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Nodes.Programs;
+namespace Masterplan.Activities.Tests.Nodes.Programs;
 
 /// <summary>What a bash script calls on its own machine, as far as its text shows. A computed name is left out.</summary>
 internal sealed class ShellCalls
@@ -36,9 +36,6 @@ internal sealed class ShellCalls
 
     /// <summary>Names or paths, in the order of their first use.</summary>
     public IEnumerable<string> Programs => _programs.Except(_functions);
-
-    /// <summary>The names whose existence the script checks, as with `command -v`.</summary>
-    public HashSet<string> Sought { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The files of redirections.</summary>
     public List<string> Files { get; } = [];
@@ -94,7 +91,6 @@ internal sealed class ShellCalls
         switch (words)
         {
             case ["command", "-v" or "-V", ..] or ["type" or "hash", ..]:
-                Sought.UnionWith(words[1..]);
                 break;
             case ["eval", .. var parts]:
                 AddScript(string.Join(' ', parts), depth + 1);
@@ -120,8 +116,6 @@ internal sealed class ShellCalls
 
         if (IsShell(program))
             AddShell(arguments, inputs, depth + 1);
-        else if (name == "which")
-            Sought.UnionWith(arguments);
         else if (name == "find")
             AddActionsOfFind(arguments, depth + 1);
         else if (starter is not null)
