@@ -1,4 +1,5 @@
 using System.Security.Authentication;
+using System.Text.Json.Serialization;
 using System.Threading.Channels;
 using MassTransit;
 using Masterplan.Operations.Setup;
@@ -27,6 +28,11 @@ internal static class Broker
             {
                 var settings = BrokerAddress.Of(address);
                 rabbit.Host(settings.Location, host => Configure(host, settings, faults));
+                rabbit.ConfigureJsonSerializerOptions(options =>
+                {
+                    options.Converters.Insert(0, new EventDataConverter());
+                    return options;
+                });
                 rabbit.ConfigureEndpoints(context);
             });
         });
@@ -115,8 +121,7 @@ internal sealed class HostMessagePublisher(IBusControl bus, BrokerFaults faults,
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, stoppingToken);
         try
         {
-            var envelope = new HostEnvelope { Json = RuntimeJson.Serialize(message) };
-            await bus.Publish(envelope, either.Token).WaitAsync(either.Token);
+            await bus.Publish(message, either.Token).WaitAsync(either.Token);
         }
         catch (OperationCanceledException) when (late.IsCancellationRequested)
         {
@@ -142,16 +147,22 @@ internal sealed class HostMessagePublisher(IBusControl bus, BrokerFaults faults,
     private sealed record Refusal(string Why, long At);
 }
 
-internal sealed class HostMessageConsumer(IHostMessageReceiver receiver) : IConsumer<HostEnvelope>
+internal sealed class HostMessageConsumer(IHostMessageReceiver receiver) : IConsumer<HostMessage>
 {
-    public Task Consume(ConsumeContext<HostEnvelope> context)
+    public Task Consume(ConsumeContext<HostMessage> context)
     {
-        receiver.Receive(RuntimeJson.Deserialize<HostMessage>(context.Message.Json)!);
+        receiver.Receive(context.Message);
         return Task.CompletedTask;
     }
 }
 
-public sealed record HostEnvelope
+/// <summary>The data of an event has the runtime's plain values. MassTransit would read lists and numbers as other types.</summary>
+internal sealed class EventDataConverter : JsonConverter<IReadOnlyDictionary<string, object?>>
 {
-    public required string Json { get; init; }
+    public override IReadOnlyDictionary<string, object?>? Read(
+        ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        JsonSerializer.Deserialize<Dictionary<string, object?>>(ref reader, RuntimeJson.Options);
+
+    public override void Write(Utf8JsonWriter writer, IReadOnlyDictionary<string, object?> value, JsonSerializerOptions options) =>
+        JsonSerializer.Serialize(writer, value, RuntimeJson.Options);
 }
