@@ -4,6 +4,7 @@ using Org.BouncyCastle.Asn1;
 using Org.BouncyCastle.Asn1.X509;
 using Org.BouncyCastle.Asn1.X9;
 using Org.BouncyCastle.Crypto;
+using Org.BouncyCastle.Crypto.Operators;
 using Org.BouncyCastle.Math;
 using Org.BouncyCastle.Security;
 using Org.BouncyCastle.X509;
@@ -20,7 +21,7 @@ internal sealed class CertificateFactory(TimeProvider clock)
     private readonly SecureRandom _random = new();
 
     /// <summary>Importing an authority's key takes longer than signing with it.</summary>
-    private readonly ConcurrentDictionary<IssuedCertificate, (X509Certificate, ECDsa)> _authorities = new();
+    private readonly ConcurrentDictionary<IssuedCertificate, (X509Certificate, AsymmetricKeyParameter)> _authorities = new();
 
     public IssuedCertificate CreateAuthority(string commonName)
     {
@@ -33,8 +34,7 @@ internal sealed class CertificateFactory(TimeProvider clock)
             X509Extensions.BasicConstraints, critical: true, new BasicConstraints(cA: true));
         generator.AddExtension(X509Extensions.KeyUsage, critical: true, usage);
 
-        using var signingKey = Pem.ReadKey(keys.Private);
-        return Finish(generator, keys.Private, signingKey);
+        return Finish(generator, keys.Private, ReadKey(keys.Private));
     }
 
     public IssuedCertificate CreateLeaf(
@@ -71,8 +71,10 @@ internal sealed class CertificateFactory(TimeProvider clock)
         return new(Pem.Write("PUBLIC KEY", keys.Public.GetDerEncoded()), keys.Private);
     }
 
-    private static (X509Certificate, ECDsa) Import(IssuedCertificate authority) =>
-        (Pem.ReadCertificate(authority.Certificate), Pem.ReadKey(authority.PrivateKey));
+    private static (X509Certificate, AsymmetricKeyParameter) Import(IssuedCertificate authority) =>
+        (Pem.ReadCertificate(authority.Certificate), ReadKey(authority.PrivateKey));
+
+    private static AsymmetricKeyParameter ReadKey(string pem) => PrivateKeyFactory.CreateKey(Pem.ContentOf(pem));
 
     private X509V3CertificateGenerator Begin(
         X509Name issuer,
@@ -97,11 +99,9 @@ internal sealed class CertificateFactory(TimeProvider clock)
         return generator;
     }
 
-    private static IssuedCertificate Finish(
-        X509V3CertificateGenerator generator, string key, ECDsa signingKey)
+    private static IssuedCertificate Finish(X509V3CertificateGenerator generator, string key, AsymmetricKeyParameter signingKey)
     {
-        using var signer = new Signer(signingKey);
-        var certificate = generator.Generate(signer);
+        var certificate = generator.Generate(new Asn1SignatureFactory("SHA256withECDSA", signingKey));
         return new(Pem.Write("CERTIFICATE", certificate.GetEncoded()), key);
     }
 
@@ -140,26 +140,6 @@ internal sealed class CertificateFactory(TimeProvider clock)
     {
         var bytes = IPAddress.Parse(address).GetAddressBytes();
         return new GeneralName(GeneralName.IPAddress, new DerOctetString(bytes));
-    }
-
-    /// <summary>The system's library also signs faster.</summary>
-    private sealed class Signer(ECDsa key) : MemoryStream, ISignatureFactory, IStreamCalculator<IBlockResult>
-    {
-        public object AlgorithmDetails => new AlgorithmIdentifier(X9ObjectIdentifiers.ECDsaWithSha256);
-
-        public Stream Stream => this;
-
-        public IStreamCalculator<IBlockResult> CreateCalculator() => this;
-
-        public IBlockResult GetResult()
-        {
-            lock (key)
-            {
-                var signature = key.SignData(
-                    ToArray(), HashAlgorithmName.SHA256, DSASignatureFormat.Rfc3279DerSequence);
-                return new SimpleBlockResult(signature);
-            }
-        }
     }
 }
 
