@@ -5,14 +5,14 @@ namespace Masterplan.Operations.Catalog;
 /// <summary>Derives the fields of an operation's form from its inputs, and reads them back.</summary>
 internal static class OperationForm
 {
-    /// <summary>The name of the main field in the forms of earlier releases, and of the field for the typed name.</summary>
-    public const string Value = "value";
+    /// <summary>The field into which a person types the cluster's name to confirm.</summary>
+    public const string TypedName = "typedName";
 
     public static async Task<IReadOnlyList<FormField>> FieldsAsync(Operation operation, OperationScope scope)
     {
         var fields = new List<FormField>();
         if (operation.Consent == Consent.LossesByName)
-            fields.Add(new(Value, $"Type {scope.Cluster} to confirm", FieldKind.Text) { IsRequired = true });
+            fields.Add(new(TypedName, $"Type {scope.Cluster} to confirm", FieldKind.Text) { IsRequired = true });
         foreach (var input in operation.Inputs.Where(input => input.Label is not null))
         {
             var field = FormField.Of(input);
@@ -28,8 +28,8 @@ internal static class OperationForm
     {
         var subject = $"The form '{operation.Label}' of cluster '{cluster}'";
         var faults = new List<ConfigurationFault>();
-        if (operation.Consent == Consent.LossesByName && form[Value] != cluster)
-            faults.Add(new(Value, $"Type the cluster's name, {cluster}."));
+        if (operation.Consent == Consent.LossesByName && form[TypedName] != cluster)
+            faults.Add(new(TypedName, $"Type the cluster's name, {cluster}."));
 
         var read = RunInput.Of(cluster);
         foreach (var input in operation.Inputs.Where(input => input.Label is not null))

@@ -31,7 +31,7 @@ internal sealed record OperationInput(string Name, InputKind Kind, string Descri
     /// <summary>Without a label, the form has no field for it.</summary>
     public string? Label { get; init; }
 
-    public string FormName { get; init; } = JsonNamingPolicy.CamelCase.ConvertName(Name);
+    public string FormName => JsonNamingPolicy.CamelCase.ConvertName(Name);
 
     /// <summary>The values that the form offers.</summary>
     public Func<OperationScope, Task<IReadOnlyList<string>>>? ChoicesAsync { get; init; }

@@ -30,7 +30,7 @@ internal sealed partial class Starter(Stage stage, LossCase loss, Remote remote,
         {
             var fields = Inputs.ToDictionary(input => InputOf(input.Key).FormName, input => $"{input.Value}");
             if (Operation.Consent == Consent.LossesByName)
-                fields[OperationForm.Value] = "demo";
+                fields[OperationForm.TypedName] = "demo";
             return fields;
         }
     }

@@ -38,7 +38,7 @@ public sealed class AccessibilityTests(Chromium chromium) : BrowserTests
         await CheckAsync(window, "/clusters/demo/undelete", "undelete");
         await CheckAsync(window, "/clusters/demo/upgrade", "upgrade", "select");
         await CheckAsync(window, "/clusters/demo/teardown", "teardown");
-        await window.Page.FillAsync("[name=value]", "demo");
+        await window.Page.FillAsync("[name=typedName]", "demo");
         await window.Page.ClickAsync("text=Show what will happen");
         await CheckAsync(window, null, "losses", ".plan");
         await CheckAsync(window, "/admin/users", "users", "tbody tr");

@@ -27,10 +27,10 @@ public sealed class ActionTests(Chromium chromium) : BrowserTests
         var page = window.Page;
         await page.ClickAsync("text=New cluster");
         await page.FillAsync("[name=name]", "web");
-        await page.FillAsync("[name=value]", "masters: { count: 2 }");
+        await page.FillAsync("[name=spec]", "masters: { count: 2 }");
         await page.ClickAsync("text=Show what will happen");
         (await page.InnerTextAsync("[role=alert]")).ShouldContain("masters.count");
-        await page.FillAsync("[name=value]", "masters: { count: 1 }\nworkers: { count: 1 }\naddOns: { coreDns: false, metricsServer: false, ingress: none, volumes: false, networkPolicies: false }\n");
+        await page.FillAsync("[name=spec]", "masters: { count: 1 }\nworkers: { count: 1 }\naddOns: { coreDns: false, metricsServer: false, ingress: none, volumes: false, networkPolicies: false }\n");
         await StartAsync(window, "web-master-1, web-worker-1", "Create the cluster");
 
         await page.GotoAsync("/clusters/new");
@@ -45,10 +45,10 @@ public sealed class ActionTests(Chromium chromium) : BrowserTests
         await page.ClickAsync("text=Cancel");
 
         await ActAsync(window, "Tear down");
-        await page.FillAsync("[name=value]", "wrong");
+        await page.FillAsync("[name=typedName]", "wrong");
         await page.ClickAsync("text=Show what will happen");
         (await page.InnerTextAsync("[role=alert]")).ShouldContain("Type the cluster's name, web.");
-        await page.FillAsync("[name=value]", "web");
+        await page.FillAsync("[name=typedName]", "web");
         await StartAsync(window, "This cannot be undone", "Accept the losses and start");
         await page.GotoAsync("/");
         await page.WaitForSelectorAsync("text=There is no cluster yet");
@@ -72,9 +72,9 @@ public sealed class ActionTests(Chromium chromium) : BrowserTests
         await page.SelectOptionAsync("[data-pool] [data-path=instanceType]", "standard.huge");
         await page.ClickAsync("[data-pool] summary");
         await page.FillAsync("[data-pool] [data-path=labels]", "spot=true");
-        (await page.InputValueAsync("[name=value]")).ShouldBe(Written);
+        (await page.InputValueAsync("[name=spec]")).ShouldBe(Written);
 
-        await page.FillAsync("[name=value]", "# Mine");
+        await page.FillAsync("[name=spec]", "# Mine");
         (await page.IsDisabledAsync("[data-path=zone]")).ShouldBeTrue();
         await page.ClickAsync("text=Discard my edits of the YAML");
         await page.ClickAsync("text=Show what will happen");
@@ -84,17 +84,17 @@ public sealed class ActionTests(Chromium chromium) : BrowserTests
         await page.WaitForSelectorAsync("[data-pool]");
         await page.WaitForLoadStateAsync();
         await page.FillAsync("[data-pool] [data-path=count]", "4");
-        (await page.InputValueAsync("[name=value]")).ShouldBe(Written + "    count: 4\n");
+        (await page.InputValueAsync("[name=spec]")).ShouldBe(Written + "    count: 4\n");
         window.Errors.ShouldBeEmpty();
     }
 
     private static async Task GrowAndShrinkAsync(Window window)
     {
         await ActAsync(window, "Workers");
-        await window.Page.FillAsync("[name=value]", "2");
+        await window.Page.FillAsync("[name=workers]", "2");
         await StartAsync(window, "1 worker is created and joins the cluster", "Start");
         await ActAsync(window, "Remove worker");
-        await window.Page.SelectOptionAsync("[name=value]", "web-worker-1");
+        await window.Page.SelectOptionAsync("[name=nodes]", "web-worker-1");
         await StartAsync(window, "web-worker-1 is drained and deleted", "Accept the losses and start");
     }
 

@@ -34,7 +34,6 @@ internal sealed class RestoreOperation : Operation
             IsRequired = true,
             Default = EtcdBackups.Latest,
             Label = "Backup",
-            FormName = OperationForm.Value,
         };
 
     public override string Id => WorkflowIds.Restore;

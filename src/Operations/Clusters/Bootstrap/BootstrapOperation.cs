@@ -31,7 +31,6 @@ internal sealed class BootstrapOperation : Operation
         ValueName = "FILE",
         Joining = Joining.SameOrNone,
         Label = "Spec",
-        FormName = OperationForm.Value,
     };
 
     public static OperationInput AdoptDefaults { get; } = new("AdoptDefaults", InputKind.Flag,
@@ -40,7 +39,6 @@ internal sealed class BootstrapOperation : Operation
     {
         IsLater = true,
         Label = "Adopt the newer defaults of this release",
-        FormName = "AdoptDefaults",
     };
 
     public static OperationInput StartEmpty { get; } = new("StartEmpty", InputKind.Flag,

@@ -20,7 +20,6 @@ internal sealed class RenewalOperation : Operation
         {
             Joining = Joining.SameOrNone,
             Label = "Also those with more than 30 days left",
-            FormName = OperationForm.Value,
         };
 
     public override string Id => WorkflowIds.Renewal;

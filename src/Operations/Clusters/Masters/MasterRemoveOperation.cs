@@ -19,7 +19,6 @@ internal sealed class MasterRemoveOperation : Operation
             ValueName = "N",
             IsRequired = true,
             Label = "Masters that stay",
-            FormName = OperationForm.Value,
         };
 
     public override string Id => WorkflowIds.MasterRemove;

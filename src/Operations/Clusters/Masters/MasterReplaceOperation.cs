@@ -20,7 +20,6 @@ internal sealed class MasterReplaceOperation : Operation
             NamesNodes = true,
             IsRequired = true,
             Label = "Master",
-            FormName = OperationForm.Value,
             ChoicesAsync = MastersAsync,
         };
 

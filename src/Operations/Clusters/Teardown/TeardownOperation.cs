@@ -25,7 +25,6 @@ internal sealed class TeardownOperation : Operation
     {
         IsLater = true,
         Label = "Delete the volumes and snapshots too, with their data",
-        FormName = "volumes",
     };
 
     public override string Id => WorkflowIds.Teardown;

@@ -19,7 +19,6 @@ internal sealed class PatchOperation : Operation
             Option = "--to",
             ValueName = "VERSION",
             Label = "Version (empty: the newest patch)",
-            FormName = OperationForm.Value,
         };
 
     public static OperationInput WhenDue { get; } = new(

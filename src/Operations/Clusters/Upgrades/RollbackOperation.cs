@@ -17,7 +17,6 @@ internal sealed class RollbackOperation : Operation
             Option = "--to",
             ValueName = "VERSION",
             Label = "Version (empty: the one before the last upgrade)",
-            FormName = OperationForm.Value,
         };
 
     public override string Id => WorkflowIds.Rollback;

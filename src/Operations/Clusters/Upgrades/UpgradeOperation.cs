@@ -24,7 +24,6 @@ internal sealed class UpgradeOperation : Operation
             ValueName = "VERSION",
             IsRequired = true,
             Label = "Version",
-            FormName = OperationForm.Value,
             ChoicesAsync = PublishedVersionsAsync,
         };
 

@@ -20,7 +20,6 @@ internal sealed class WorkerAddOperation : Operation
             ValueName = "N",
             IsRequired = true,
             Label = "Total number of workers",
-            FormName = OperationForm.Value,
         };
 
     public static OperationInput Pool { get; } = new("Pool", InputKind.Text, "The workers' pool (default: worker).")
@@ -28,7 +27,6 @@ internal sealed class WorkerAddOperation : Operation
         ValueName = "POOL",
         IsLater = true,
         Neutral = ClusterPlan.PoolName(null),
-        FormName = "Pool",
     };
 
     public override string Id => WorkflowIds.WorkerAdd;

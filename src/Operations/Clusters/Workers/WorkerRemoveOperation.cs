@@ -31,7 +31,6 @@ internal sealed class WorkerRemoveOperation : Operation
             NamesNodes = true,
             IsLater = true,
             Label = "Worker",
-            FormName = OperationForm.Value,
             ChoicesAsync = async scope => [.. (await scope.PlanAsync()).Workers.Select(worker => worker.Name)],
         };
 

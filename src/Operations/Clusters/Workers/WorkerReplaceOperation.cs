@@ -20,7 +20,6 @@ internal sealed class WorkerReplaceOperation : Operation
             NamesNodes = true,
             IsRequired = true,
             Label = "Worker",
-            FormName = OperationForm.Value,
             ChoicesAsync = WorkerRemoveOperation.Nodes.ChoicesAsync,
         };
 

@@ -47,7 +47,7 @@ public sealed partial class BuiltClusterPagesTests(BuiltCluster built) : IClassF
         text.ShouldMatch("Conditions .* Ready .* kube-proxy-demo-worker-1 kube-system Running .* The victim is java .* Kubelet v1");
         text.ShouldNotMatch("Logs|Remove worker");
         (await Server.PageAsync("/clusters/demo/nodes/demo-master-1")).ShouldNotContain("SystemOOM");
-        (await Server.PageAsync(Node, AccessRole.Operator)).ShouldContain("/clusters/demo/worker?value=demo-worker-1");
+        (await Server.PageAsync(Node, AccessRole.Operator)).ShouldContain("/clusters/demo/worker?nodes=demo-worker-1");
         const string Log = "/clusters/demo/nodes/demo-master-1/logs?unit=infra-etcd";
         (await Server.PageAsync(Log, AccessRole.Operator)).ShouldMatch("<samp>.*ready to serve");
         (await StatusAsync($"{Node}/logs", AccessRole.Viewer)).ShouldBe(HttpStatusCode.Forbidden);
@@ -69,9 +69,9 @@ public sealed partial class BuiltClusterPagesTests(BuiltCluster built) : IClassF
     [Fact]
     public async Task A_link_fills_a_field_but_neither_a_spec_nor_a_confirmation()
     {
-        (await Server.PageAsync("/clusters/demo/worker?value=gone", AccessRole.Operator)).ShouldContain("value=\"gone\" selected");
-        (await Server.PageAsync("/clusters/demo/spec?value=planted", AccessRole.Operator)).ShouldNotContain("planted");
-        (await Server.PageAsync("/clusters/demo/teardown?value=demo", AccessRole.Operator)).ShouldNotContain("value=\"demo\"");
+        (await Server.PageAsync("/clusters/demo/worker?nodes=gone", AccessRole.Operator)).ShouldContain("nodes=\"gone\" selected");
+        (await Server.PageAsync("/clusters/demo/spec?spec=planted", AccessRole.Operator)).ShouldNotContain("planted");
+        (await Server.PageAsync("/clusters/demo/teardown?typedName=demo", AccessRole.Operator)).ShouldNotContain("typedName=\"demo\"");
     }
 
     [Fact]
@@ -97,8 +97,8 @@ public sealed partial class BuiltClusterPagesTests(BuiltCluster built) : IClassF
         var page = await Server.PageAsync("/clusters/demo", AccessRole.Operator);
 
         page.Split("id=\"actions-Backups\"")[1].Split("</details>")[0].ShouldContain("Restore");
-        var backup = page.Split("/clusters/demo/restore?value=")[1].Split('"')[0];
-        (await Server.PageAsync($"/clusters/demo/restore?value={backup}", AccessRole.Operator)).ShouldContain($"\"{backup}\" selected");
+        var backup = page.Split("/clusters/demo/restore?backup=")[1].Split('"')[0];
+        (await Server.PageAsync($"/clusters/demo/restore?backup={backup}", AccessRole.Operator)).ShouldContain($"\"{backup}\" selected");
         (await Server.PageAsync("/clusters/demo")).ShouldNotContain("/restore");
     }
 

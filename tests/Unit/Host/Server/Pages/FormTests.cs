@@ -22,11 +22,11 @@ public sealed class FormTests
             form.ShouldContain($"<option value=\"{option}\"");
         form.ShouldContain("role=\"switch\" checked data-path=\"addOns.volumes\"");
 
-        var refused = await server.SubmitAsync("/clusters/new", AccessRole.Operator, ("name", "web"), ("value", "masters: {count: 2}"));
+        var refused = await server.SubmitAsync("/clusters/new", AccessRole.Operator, ("name", "web"), ("spec", "masters: {count: 2}"));
         refused.Status.ShouldBe(HttpStatusCode.BadRequest);
         refused.Page.ShouldContain("<option value=\"2\" selected");
 
-        (string, string)[] fields = [("name", "web"), ("value", "zone: de-fra-1\nmasters: {count: 1}\nworkers: {count: 1}")];
+        (string, string)[] fields = [("name", "web"), ("spec", "zone: de-fra-1\nmasters: {count: 1}\nworkers: {count: 1}")];
         var plan = (await server.SubmitAsync("/clusters/new", AccessRole.Operator, fields)).Page.Text();
         plan.ShouldMatch("1 master, 1 worker .* cloud resources to create.* create instance web-master-1, web-worker-1");
 
@@ -46,7 +46,7 @@ public sealed class FormTests
             var form = await server.PageAsync($"/clusters/new{query}", AccessRole.Operator);
             var yaml = WebUtility.HtmlDecode(form.Split("</textarea>")[^2].Split('>')[^1]);
 
-            var plan = await server.SubmitAsync($"/clusters/new{query}", AccessRole.Admin, ("name", "web"), ("value", yaml));
+            var plan = await server.SubmitAsync($"/clusters/new{query}", AccessRole.Admin, ("name", "web"), ("spec", yaml));
 
             plan.Status.ShouldBe(HttpStatusCode.OK, plan.Page.Text());
             plan.Page.Text().ShouldMatch($"Nodes .* {nodes} masters?, ");

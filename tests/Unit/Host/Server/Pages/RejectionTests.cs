@@ -42,7 +42,7 @@ public sealed class RejectionTests
         await built.InitializeAsync();
         var server = built.Server;
         await AskAfterAsync(server, workflow, after);
-        var run = await StartAsync(server, "/clusters/demo/upgrade", ("value", "v1.36.9"));
+        var run = await StartAsync(server, "/clusters/demo/upgrade", ("version", "v1.36.9"));
         await DecideAsync(server, run, "reject");
 
         var page = await FirstPageAsync(server);
@@ -52,8 +52,8 @@ public sealed class RejectionTests
         var form = Regex.Match(page, $"href=\"([^\"]+)\">{choice}<").Groups[1].Value;
         if (choice == "Continue")
         {
-            (await server.PageAsync(form, AccessRole.Operator)).ShouldContain("value=\"v1.36.9\" selected");
-            await DecideAsync(server, await StartAsync(server, form, ("value", "v1.36.9")), "approve");
+            (await server.PageAsync(form, AccessRole.Operator)).ShouldContain("version=\"v1.36.9\" selected");
+            await DecideAsync(server, await StartAsync(server, form, ("version", "v1.36.9")), "approve");
         }
         else
         {
@@ -73,7 +73,7 @@ public sealed class RejectionTests
         var server = built.Server;
         await AskAfterAsync(server, "cluster-upgrade", "UpgradeMasters");
         await server.Services.GetRequiredService<IWorkflowDefinitions>().ImportAsync(Own, Token);
-        var run = await StartAsync(server, form, ("value", spec));
+        var run = await StartAsync(server, form, ("spec", spec));
         await DecideAsync(server, run, "reject");
 
         var page = await FirstPageAsync(server);
