@@ -21,9 +21,8 @@ internal sealed class ImageFiles(string root)
     private async Task<IEnumerable<Component>> KubectlAsync()
     {
         var file = Path.Combine(root, "usr/bin/kubectl");
-        var start = new ProcessStartInfo(file, ["version", "--client", "--output=json"]) { RedirectStandardOutput = true };
-        using var kubectl = Process.Start(start)!;
-        var client = JsonNode.Parse(await kubectl.StandardOutput.ReadToEndAsync())!["clientVersion"]!;
+        var kubectl = await Process.RunAndCaptureTextAsync(file, ["version", "--client", "--output=json"]);
+        var client = JsonNode.Parse(kubectl.StandardOutput)!["clientVersion"]!;
         var version = (string)client["gitVersion"]!;
         var go = "v" + ((string)client["goVersion"]!).Split(' ')[0]["go".Length..];
 

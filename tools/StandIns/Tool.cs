@@ -24,12 +24,12 @@ internal static class Tool
         foreach (var (name, value) in environment)
             start.Environment[name] = value;
         using var process = Process.Start(start)!;
-        var output = process.StandardOutput.ReadToEndAsync();
-        var error = process.StandardError.ReadToEndAsync();
+        var printed = process.ReadAllTextAsync();
         await process.StandardInput.WriteAsync(input);
         process.StandardInput.Close();
+        var (output, error) = await printed;
         await process.WaitForExitAsync();
-        return (process.ExitCode, await output, await error);
+        return (process.ExitCode, output, error);
     }
 
     /// <summary>The lines that a program prints until it ends.</summary>

@@ -22,17 +22,6 @@ internal sealed record CloudStep(IReadOnlyList<(Operation Operation, string What
         return Settled;
     }
 
-    public static Task<CloudStep> ChangeAsync(ClusterScope scope, string what, Func<Task<Operation>> begin) =>
-        ChangeAsync(scope, new Change(ChangeKind.Api, what), begin);
-
-    public static Task<CloudStep> CreateAsync(
-        ClusterScope scope, string kind, string name, string what, Func<Task<Operation>> begin) =>
-        CreateAsync(scope, kind, name, new Change(ChangeKind.Api, what), begin);
-
-    public static Task<CloudStep> ChangeAllAsync<T>(
-        ClusterScope scope, IReadOnlyList<T> wanted, Func<T, Task<Operation>> begin, Func<T, string> what) =>
-        ChangeAllAsync(scope, wanted, begin, one => new Change(ChangeKind.Api, what(one)));
-
     /// <summary>In a preview, a change is settled at once, so that the step continues with its next decision.</summary>
     internal static async Task<CloudStep> ChangeAsync(
         ClusterScope scope, Change change, Func<Task<Operation>> begin)

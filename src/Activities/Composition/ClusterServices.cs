@@ -64,7 +64,7 @@ internal static class ClusterServices
         .AddSingleton<DrainRecords>()
         .AddSingleton<DrainLeftovers>()
         .AddSingleton<RunCleanup>()
-        .AddSingleton(provider => new UpgradeReview(provider))
+        .AddSingleton<UpgradeReview>()
         .AddSingleton<SettingsReview>()
         .AddSingleton<IGate, Safeguards.Gates.Gate>()
         .AddSingleton<IInterlock>(new InterlockCheck(Interlock.Decide))

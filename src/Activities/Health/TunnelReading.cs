@@ -11,10 +11,6 @@ internal sealed record TunnelReading(
     /// <summary>Null for a cluster that neither has WireGuard nor asks for it.</summary>
     public static async Task<TunnelReading?> ReadAsync(ClusterScope scope, ClusterSnapshot snapshot)
     {
-        // The public constructors of UpgradeReview take no database.
-        if (scope.FindService<IDbContextFactory<ClusterDatabase>>() is null)
-            return null;
-
         var present = scope.Until(scope.CancellationToken);
         if (!scope.Plan.Spec.Network.UsesWireGuard() && (await TunnelRecord.ReadAsync(present)).IsUnused)
             return null;

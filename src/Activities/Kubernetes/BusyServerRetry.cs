@@ -1,5 +1,6 @@
 using System.Net;
 using Masterplan.Activities.Workflows.Steps;
+using Polly;
 
 namespace Masterplan.Activities.Kubernetes;
 
@@ -17,20 +18,26 @@ internal sealed class BusyServerRetry(HttpMessageHandler connection, TimeProvide
 
     private static readonly TimeSpan ShortPause = TimeSpan.FromMilliseconds(200);
 
+    private readonly ResiliencePipeline<HttpResponseMessage> _retries =
+        new ResiliencePipelineBuilder<HttpResponseMessage> { TimeProvider = clock }.AddRetry(new()
+        {
+            MaxRetryAttempts = MostRetries,
+            ShouldHandle = new PredicateBuilder<HttpResponseMessage>().HandleResult(IsBrieflyBusy),
+            DelayGenerator = retry => new(tempo.ToReal(PauseOf(retry.Outcome.Result!))),
+        }).Build();
+
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        for (var retries = 0; ; retries++)
-        {
-            var response = await base.SendAsync(request, cancellationToken);
-            var isBusy = response.StatusCode is HttpStatusCode.TooManyRequests or HttpStatusCode.ServiceUnavailable;
-            var pause = response.Headers.RetryAfter?.Delta ?? ShortPause;
-            if (!isBusy || !ReadsObjects(request) || retries == MostRetries || pause > AskedPause)
-                return response;
+        if (!ReadsObjects(request))
+            return await base.SendAsync(request, cancellationToken);
 
-            response.Dispose();
-            await Task.Delay(tempo.ToReal(pause), clock, cancellationToken);
-        }
+        return await _retries.ExecuteAsync(async token => await base.SendAsync(request, token), cancellationToken);
     }
+
+    private static TimeSpan PauseOf(HttpResponseMessage response) => response.Headers.RetryAfter?.Delta ?? ShortPause;
+
+    private static bool IsBrieflyBusy(HttpResponseMessage response) =>
+        response.StatusCode is HttpStatusCode.TooManyRequests or HttpStatusCode.ServiceUnavailable && PauseOf(response) <= AskedPause;
 
     /// <summary>The status of a health endpoint or of a proxied Service is itself the answer.</summary>
     private static bool ReadsObjects(HttpRequestMessage request)

@@ -11,12 +11,9 @@ using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Kubernetes;
 
-internal sealed class KubernetesClients(ClusterSecrets secrets) : IKubernetesClients, IDisposable
+internal sealed class KubernetesClients(ClusterSecrets secrets, Tempo? tempo = null) : IKubernetesClients, IDisposable
 {
     private readonly ConcurrentDictionary<string, Lazy<KubernetesApi>> _clients = new(StringComparer.Ordinal);
-    private readonly Tempo _tempo = new();
-
-    public KubernetesClients(ClusterSecrets secrets, Tempo tempo) : this(secrets) => _tempo = tempo;
 
     public KubernetesApi At(string cluster, string address, int port)
     {
@@ -56,7 +53,7 @@ internal sealed class KubernetesClients(ClusterSecrets secrets) : IKubernetesCli
             },
         };
         var sockets = Surroundings.Current.Transport(handler);
-        var connection = new EmptyNameGuard(new BusyServerRetry(sockets, Surroundings.Current.Clock, _tempo));
+        var connection = new EmptyNameGuard(new BusyServerRetry(sockets, Surroundings.Current.Clock, tempo ?? new()));
         var http = AnswerDeadline.Client("The API server", connection, Surroundings.Current.Clock);
         http.BaseAddress = new(server);
         return new(server, http);

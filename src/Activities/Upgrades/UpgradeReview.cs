@@ -14,39 +14,11 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Masterplan.Activities.Upgrades;
 
 /// <summary>Reports on a snapshot and the drains before an upgrade, for the run and for `upgrade --check`.</summary>
-internal sealed class UpgradeReview
+internal sealed class UpgradeReview(IServiceProvider services)
 {
     private const SnapshotParts Parts = SnapshotParts.Nodes | SnapshotParts.Machines | SnapshotParts.Etcd;
 
-    private readonly IServiceProvider _services;
-
-    public UpgradeReview(
-        ClusterRegistry registry,
-        ResourceLedger ledger,
-        ClusterSecrets secrets,
-        IKubernetesClients kubernetes,
-        INodeConnector connector,
-        IEnumerable<BucketKey> bucketKeys,
-        IClouds? clouds)
-        : this(new GivenServices(registry, ledger, secrets, kubernetes, connector, bucketKeys, clouds, Surroundings.Current.Clock))
-    {
-    }
-
-    /// <summary>Without a cloud, the forecast counts on no surge nodes.</summary>
-    public UpgradeReview(
-        ClusterRegistry registry,
-        ResourceLedger ledger,
-        ClusterSecrets secrets,
-        IKubernetesClients kubernetes,
-        INodeConnector connector,
-        IEnumerable<BucketKey> bucketKeys)
-        : this(registry, ledger, secrets, kubernetes, connector, bucketKeys, null)
-    {
-    }
-
-    internal UpgradeReview(IServiceProvider services) => _services = services;
-
-    private IClouds? Clouds => _services.GetService<IClouds>();
+    private IClouds? Clouds => services.GetService<IClouds>();
 
     public Task<UpgradeReport> ReadAsync(ClusterPlan plan, string target, CancellationToken cancellationToken) =>
         ReadAsync(plan, target, cutOff: [], cancellationToken);
@@ -55,7 +27,7 @@ internal sealed class UpgradeReview
     internal async Task<UpgradeReport> ReadAsync(
         ClusterPlan plan, string target, IReadOnlyList<string> cutOff, CancellationToken cancellationToken)
     {
-        var scope = new ClusterScope(_services, "", plan, cancellationToken);
+        var scope = new ClusterScope(services, "", plan, cancellationToken);
         var cluster = await scope.Registry.FindAsync(plan.Name, cancellationToken);
         var current = KubernetesVersion.Parse(cluster!.Version);
         var report = new UpgradeReport();
@@ -86,7 +58,7 @@ internal sealed class UpgradeReview
 
     private void CheckBucketKey(ClusterPlan plan, UpgradeReport report)
     {
-        if (plan.Spec.Backup.Bucket is not { Length: > 0 } bucket || _services.GetServices<BucketKey>().Any())
+        if (plan.Spec.Backup.Bucket is not { Length: > 0 } bucket || services.GetServices<BucketKey>().Any())
             return;
         if (SimulatedStorage.Covers(BucketAddress.Of(plan.Spec, Clouds?.IsRehearsal == true)!))
             return;
@@ -162,14 +134,5 @@ internal sealed class UpgradeReview
 
         // These block only after earlier evictions. A forecast alone holds back no run.
         report.Warnings.AddRange(unnamed.Select(workload => $"{workload}"));
-    }
-
-    /// <summary>The services of the public constructors. A part that needs another one is unknown.</summary>
-    private sealed class GivenServices(params object?[] given) : IServiceProvider, ISupportRequiredService
-    {
-        public object? GetService(Type serviceType) => given.Append(this).FirstOrDefault(serviceType.IsInstanceOfType);
-
-        public object GetRequiredService(Type serviceType) =>
-            GetService(serviceType) ?? throw new NotYetException($"This review has no {serviceType.Name}");
     }
 }

@@ -1,5 +1,7 @@
 using System.Net;
 using System.Text.Json;
+using Polly;
+using Polly.Timeout;
 
 namespace Masterplan.Exoscale.Http;
 
@@ -97,24 +99,29 @@ internal sealed class ErrorHandler(TimeProvider clock) : DelegatingHandler
 /// attempt.</summary>
 internal sealed class ParseHandler(TimeSpan timeout, TimeProvider clock) : DelegatingHandler
 {
+    private readonly ResiliencePipeline _limit = new ResiliencePipelineBuilder { TimeProvider = clock }.AddTimeout(timeout).Build();
+
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         // SocketsHttpHandler resends a request without content if its pooled connection was closed. Changes must not be sent twice.
         if (!RetryHandler.IsSafeToRepeat(request.Method))
             request.Content ??= new ByteArrayContent([]);
 
-        using var timer = new CancellationTokenSource(timeout, clock);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, cancellationToken);
         try
         {
-            var response = await base.SendAsync(request, either.Token);
-            await response.Content.LoadIntoBufferAsync(either.Token);
-            return response;
+            return await _limit.ExecuteAsync(ReadAsync, request, cancellationToken);
         }
-        catch (OperationCanceledException e) when (timer.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        catch (TimeoutRejectedException e)
         {
             throw new HttpRequestException(HttpRequestError.Unknown, $"timed out after {timeout}", e);
         }
+    }
+
+    private async ValueTask<HttpResponseMessage> ReadAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        var response = await base.SendAsync(request, cancellationToken);
+        await response.Content.LoadIntoBufferAsync(cancellationToken);
+        return response;
     }
 }
 

@@ -4,12 +4,15 @@ using System.Runtime.ExceptionServices;
 using System.Text.Json;
 using Masterplan.Exoscale.Operations;
 using RestSharp;
+using RestSharp.Serializers.Json;
 
 namespace Masterplan.Exoscale.Http;
 
 /// <summary>Paths are relative to the endpoint and already escaped.</summary>
 internal sealed class ExoscaleRequests : IDisposable
 {
+    private static readonly SystemTextJsonSerializer Json = new(ExoscaleJson.Options);
+
     private readonly RestClient _client;
     private readonly Action<ExoscaleCall>? _observer;
     private readonly ConcurrentDictionary<string, SharedRead> _reads = new(StringComparer.Ordinal);
@@ -24,7 +27,7 @@ internal sealed class ExoscaleRequests : IDisposable
             o.Timeout = Timeout.InfiniteTimeSpan;
             o.FollowRedirects = false;
             o.UserAgent = "masterplan";
-        });
+        }, serializers => serializers.UseSerializer(() => Json));
     }
 
     public void Dispose() => _client.Dispose();
@@ -94,7 +97,7 @@ internal sealed class ExoscaleRequests : IDisposable
     {
         var request = new RestRequest(path, method);
         if (body is not null)
-            request.AddStringBody(JsonSerializer.Serialize(body, ExoscaleJson.Options), ContentType.Json);
+            request.AddJsonBody(body);
         return SendAsync<T>(request, cancellationToken);
     }
 
@@ -108,13 +111,12 @@ internal sealed class ExoscaleRequests : IDisposable
     private async Task<T> SendAsync<T>(RestRequest request, CancellationToken cancellationToken)
     {
         var method = request.Method.ToString().ToUpperInvariant();
-        var body = request.Parameters.OfType<BodyParameter>().FirstOrDefault()?.Value as string;
         try
         {
             var response = await ExecuteAsync(request, cancellationToken);
             Surprises.UnknownValue = null;
             var parsed = Parse<T>(response);
-            _observer?.Invoke(new(method, request.Resource, (int)response.StatusCode, body, response.Content ?? "")
+            _observer?.Invoke(new(method, request.Resource, (int)response.StatusCode, BodyOf(request), response.Content ?? "")
             {
                 Unexpected = Surprises.Of(parsed!),
             });
@@ -122,7 +124,7 @@ internal sealed class ExoscaleRequests : IDisposable
         }
         catch (ExoscaleException fault)
         {
-            _observer?.Invoke(ExoscaleCall.Failed(method, request.Resource, body, fault));
+            _observer?.Invoke(ExoscaleCall.Failed(method, request.Resource, BodyOf(request), fault));
             throw;
         }
     }
@@ -143,13 +145,15 @@ internal sealed class ExoscaleRequests : IDisposable
         return response;
     }
 
+    private static string? BodyOf(RestRequest request) =>
+        request.Parameters.OfType<BodyParameter>().Select(Json.Serialize).FirstOrDefault();
+
     private static T Parse<T>(RestResponse response)
     {
         var what = $"{response.Request.Method.ToString().ToUpperInvariant()} {response.ResponseUri}";
         try
         {
-            return JsonSerializer.Deserialize<T>(response.RawBytes ?? [], ExoscaleJson.Options)
-                ?? throw Unexpected(what, response, null);
+            return (response.Content is null ? default : Json.Deserialize<T>(response)) ?? throw Unexpected(what, response, null);
         }
         catch (JsonException e)
         {

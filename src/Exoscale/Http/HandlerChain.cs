@@ -1,4 +1,6 @@
 using System.Diagnostics.Metrics;
+using Polly;
+using Polly.Retry;
 using RestSharp.Interceptors;
 
 namespace Masterplan.Exoscale.Http;
@@ -28,27 +30,43 @@ internal static class HandlerChain
 
 internal sealed class RetryHandler(int maxRetries, RetryWaits waits, TimeProvider clock) : DelegatingHandler
 {
+    private static readonly ResiliencePropertyKey<HttpRequestMessage> Request = new(nameof(Request));
+
     public Action<ExoscaleCall>? Observer { get; init; }
+
+    private ResiliencePipeline Retries => field ??= new ResiliencePipelineBuilder { TimeProvider = clock }.AddRetry(new()
+    {
+        MaxRetryAttempts = maxRetries,
+        ShouldHandle = new PredicateBuilder().Handle<ExoscaleException>(fault => fault.IsTransient),
+        DelayGenerator = retry => new(waits.Before(retry.AttemptNumber, FaultOf(retry.Outcome).RetryAfter)),
+        OnRetry = Report,
+    }).Build();
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        var repeats = IsSafeToRepeat(request.Method) ? maxRetries : 0;
-        for (var repeat = 0; ; repeat++)
-        {
-            TimeSpan wait;
-            try
-            {
-                return await base.SendAsync(request, cancellationToken);
-            }
-            catch (ExoscaleException e) when (e.IsTransient && repeat < repeats)
-            {
-                var path = request.RequestUri!.AbsolutePath.Split("/v2/")[^1];
-                Observer?.Invoke(ExoscaleCall.Failed(request.Method.Method, path, null, e));
-                wait = waits.Before(repeat, e.RetryAfter);
-            }
+        if (maxRetries == 0 || !IsSafeToRepeat(request.Method))
+            return await base.SendAsync(request, cancellationToken);
 
-            await Task.Delay(wait, clock, cancellationToken);
+        var context = ResilienceContextPool.Shared.Get(cancellationToken);
+        context.Properties.Set(Request, request);
+        try
+        {
+            return await Retries.ExecuteAsync(async attempt => await base.SendAsync(request, attempt.CancellationToken), context);
         }
+        finally
+        {
+            ResilienceContextPool.Shared.Return(context);
+        }
+    }
+
+    private static ExoscaleException FaultOf(Outcome<object> outcome) => (ExoscaleException)outcome.Exception!;
+
+    private ValueTask Report(OnRetryArguments<object> retry)
+    {
+        var request = retry.Context.Properties.GetValue(Request, null!);
+        var path = request.RequestUri!.AbsolutePath.Split("/v2/")[^1];
+        Observer?.Invoke(ExoscaleCall.Failed(request.Method.Method, path, null, FaultOf(retry.Outcome)));
+        return ValueTask.CompletedTask;
     }
 
     /// <summary>

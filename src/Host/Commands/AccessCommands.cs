@@ -29,19 +29,6 @@ internal static class AccessCommands
     public static AccessRole RoleOf(ParseResult parsed, bool isLimited) =>
         isLimited && parsed.GetResult(Role) is not { Implicit: false } ? AccessRole.Operator : parsed.GetValue(Role);
 
-    /// <summary>An earlier release would ignore the limit, and grant everything.</summary>
-    public static async Task RequireLimitsAsync(HostClient host, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await host.GetAsync<IReadOnlyList<LimitedGroup>>("api/groups", cancellationToken);
-        }
-        catch (CommandException old) when (old.IsUnknownRoute)
-        {
-            throw new CommandException("The server does not know this option yet. Update it.", ExitCodes.Server);
-        }
-    }
-
     /// <summary>Scripts read standard output, so it has only names and keys.</summary>
     public static void Say(string message) => Console.Error.WriteLine(Printable.Line(message));
 

@@ -189,9 +189,10 @@ internal static class Output
     public static void PrintTable(string[] columns, IEnumerable<string[]> rows)
     {
         var table = new TextTable(columns, [.. rows.Select(row => Array.ConvertAll(row, cell => Printable.Line(cell)))]);
-        // Programs such as grep need each row on one line.
-        var width = Console.IsOutputRedirected ? int.MaxValue : AnsiConsole.Profile.Width;
-        foreach (var line in table.Lines(width))
-            Console.WriteLine(line);
+        var lines = table.Lines();
+        if (Console.IsOutputRedirected || lines.Max(line => line.Length) <= AnsiConsole.Profile.Width)
+            lines.ForEach(Console.WriteLine);
+        else
+            AnsiConsole.Write(table.Wrapped());
     }
 }

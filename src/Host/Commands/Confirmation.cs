@@ -98,7 +98,7 @@ internal sealed class Confirmation(HostClient host, ParseResult parsed, Operatio
 
     /// <summary>The command rejoins that run, or is refused.</summary>
     private bool IsUnderWay(ClusterLine? cluster) =>
-        cluster is not null && cluster.Runs.Append(cluster.Run).Any(run => run?.Definition == operation.Id);
+        cluster is not null && cluster.Runs.Any(run => run.Definition == operation.Id);
 
     private async Task<ClusterLine?> FindClusterAsync() =>
         (await host.GetAsync<IReadOnlyList<ClusterLine>>("api/clusters", token)).FirstOrDefault(known => known.Name == Cluster);

@@ -258,8 +258,7 @@ internal sealed class HostClient : IAsyncDisposable
                     Errors = problem["errors"]?.Deserialize<Dictionary<string, string[]>>() ?? [],
                 },
             HttpStatusCode.Conflict when problem?["detail"] is not null => new CommandException(detail, ExitCodes.Server),
-            HttpStatusCode.BadRequest => new CommandException(detail, ExitCodes.BadInput),
-            HttpStatusCode.NotFound => new CommandException(detail, ExitCodes.BadInput) { IsUnknownRoute = true },
+            HttpStatusCode.BadRequest or HttpStatusCode.NotFound => new CommandException(detail, ExitCodes.BadInput),
             var other => new CommandException($"The server answered {(int)other}: {detail}", ExitCodes.Server,
                 isTransient: (int)other >= 500),
         };
@@ -270,9 +269,6 @@ internal sealed class CommandException(string message, int exitCode, bool isTran
     : MasterplanException(message, isTransient, inner)
 {
     public override int ExitCode { get; } = exitCode;
-
-    /// <summary>The host may be of an earlier release.</summary>
-    public bool IsUnknownRoute { get; init; }
 
     /// <summary>The faults of a refused request, by their paths.</summary>
     public Dictionary<string, string[]> Errors { get; init; } = [];

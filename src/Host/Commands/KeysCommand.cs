@@ -40,16 +40,8 @@ internal static class KeysCommand
             PlanOnly = isForPlans,
             Days = parsed.GetResult(Days) is null ? null : parsed.GetValue(Days),
         };
-        if (request != new KeyRequest(role, workflow))
-            await RequireLimitsAsync(host, token);
 
         var created = await host.PostAsync<NewKey>(Path("keys", parsed), request, token);
-        if (request.Workflow is not null && created.Workflow is null)
-        {
-            await host.DeleteAsync(Path("keys", parsed), token);
-            throw new CommandException("The server cannot limit keys yet. Update it.", ExitCodes.Server);
-        }
-
         Console.WriteLine(created.Key);
     }
 

@@ -41,9 +41,6 @@ internal static class UsersCommand
     private static async Task AddAsync(HostClient host, ParseResult parsed, CancellationToken token)
     {
         var clusters = parsed.Clusters();
-        if (clusters is not null)
-            await RequireLimitsAsync(host, token);
-
         var request = new UserRequest(RoleOf(parsed, isLimited: clusters is not null), Password(), clusters);
         await host.PostAsync(Path("users", parsed), request, token);
         var limit = clusters is null ? "" : $" for {Words(clusters)}";

@@ -33,18 +33,8 @@ internal static class WorkflowsCommand
         CommonOptions.Server,
     }.Asking(ListAsync);
 
-    /// <summary>A server of an earlier release does not have the route.</summary>
-    public static async Task<IReadOnlyList<string>> UpdatesAsync(HostClient host, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await host.GetAsync<IReadOnlyList<string>>("api/workflows/updates", cancellationToken);
-        }
-        catch (CommandException exception) when (exception.ExitCode == ExitCodes.BadInput)
-        {
-            return [];
-        }
-    }
+    public static Task<IReadOnlyList<string>> UpdatesAsync(HostClient host, CancellationToken cancellationToken) =>
+        host.GetAsync<IReadOnlyList<string>>("api/workflows/updates", cancellationToken);
 
     public static void WriteUpdates(TextWriter writer, IReadOnlyList<string> workflows)
     {

@@ -80,6 +80,7 @@ internal static class ExoAccounts
         var words = command.Select(word => $"{word}").ToList();
         try
         {
+            // The terminal stays with the command, which may ask for a passphrase there.
             using var process = Process.Start(new ProcessStartInfo(words[0], words.Skip(1)) { RedirectStandardOutput = true })!;
             var secret = process.StandardOutput.ReadToEnd();
             process.WaitForExit();

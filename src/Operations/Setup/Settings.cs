@@ -9,7 +9,7 @@ namespace Masterplan.Operations.Setup;
 /// <summary>Each setting may also be in a file that NAME_FILE names, as container secrets are.</summary>
 internal static class Settings
 {
-    private static readonly char[] Wrapping = [.. " \t\r\n\"'“”‘’\u00A0\u200B\uFEFF"];
+    private static readonly char[] Wrapping = [.. " \t\r\n\"'\u00A0\u200B\uFEFF"];
     private static readonly AsyncLocal<IReadOnlyDictionary<string, string?>?> Own = new();
 
     /// <summary>For tests, which run many commands in one process.</summary>

@@ -23,15 +23,9 @@ internal static class UserInput
         return Document(file);
     }
 
-    public static string Document(Stream stream) => SpecText.Decode(Bytes(stream));
+    public static string Document(Stream stream) => UserText.Read(Bytes(stream));
 
-    /// <summary>The encoding of a secret is never guessed: another guess would not open an earlier export.</summary>
-    public static string SecretFile(string path)
-    {
-        using var file = File.OpenRead(path);
-        using var reader = new StreamReader(new MemoryStream(Bytes(file)));
-        return reader.ReadToEnd().Trim();
-    }
+    public static string SecretFile(string path) => Document(path).Trim();
 
     /// <summary>All of standard input.</summary>
     public static string Secret(string subject) => Piped(subject, ends: "");

@@ -7,7 +7,8 @@ using Microsoft.AspNetCore.Routing;
 
 namespace Masterplan.Rehearsal.Nodes;
 
-internal sealed class SimulatedNodes(string stateFolder, Pace pace, LatencyLog latencies, FaultPlan faults, RehearsalAddresses? cloud = null)
+internal sealed class SimulatedNodes(
+    string stateFolder, Pace pace, LatencyLog latencies, FaultPlan faults, RehearsalAddresses? cloud = null)
     : IMachines, IAsyncDisposable
 {
     private readonly ConcurrentDictionary<Guid, SimulatedMachine> _machines = new();

@@ -147,7 +147,7 @@ internal static class ApiEndpoints
         statuses.Aggregate(endpoint, (refusing, status) => refusing.ProducesProblem(status));
 }
 
-/// <summary>IsRehearsal is null for a host without a cloud. Earlier releases do not send Now.</summary>
+/// <summary>IsRehearsal is null for a host without a cloud.</summary>
 internal sealed record HostView(bool? IsRehearsal, DateTimeOffset? Now)
 {
     public IReadOnlyList<string> Problems { get; init; } = [];

@@ -117,12 +117,26 @@ internal static partial class RequestReader
         request.EnableSmallBuffering();
         if (request.HasFormContentType)
             return await FormAsync(request);
-        using var content = new MemoryStream((int)Math.Min(request.ContentLength ?? 0, BodyLimit.Largest));
-        await request.Body.CopyToAsync(content, request.HttpContext.RequestAborted);
-        var text = SpecText.Decode(content.GetBuffer().AsSpan(0, (int)content.Length));
+        var text = await TextAsync(request);
         if (text.Length == 0 || !request.HasJsonContentType())
             return text.Length == 0 ? null : text;
         return await LargeBodies.ParseAsync(text.Length, () => JsonOf(text));
+    }
+
+    private static async Task<string> TextAsync(HttpRequest request)
+    {
+        var charset = request.GetTypedHeaders().ContentType?.Encoding;
+        var encoding = charset is null or UTF8Encoding ? new UTF8Encoding(true, throwOnInvalidBytes: true) : charset;
+        using var reader = new StreamReader(request.Body, encoding, bufferSize: 16 * 1024, leaveOpen: true);
+        try
+        {
+            return await reader.ReadToEndAsync(request.HttpContext.RequestAborted);
+        }
+        catch (DecoderFallbackException exception)
+        {
+            const string Fault = "The body is not valid Unicode. Send it as UTF-8, or name its charset in Content-Type.";
+            throw new RequestRefusedException(RequestRefusedException.General, Fault, exception);
+        }
     }
 
     private static object? JsonOf(string text)

@@ -126,11 +126,7 @@ internal static class UserEndpoints
 }
 
 /// <summary>Without clusters, the role holds for all.</summary>
-internal sealed record UserLine(string Name, AccessRole Role, IReadOnlyList<string>? Clusters = null)
-{
-    /// <summary>Never set. The released description of the API has it.</summary>
-    public string? Workflow { get; init; }
-}
+internal sealed record UserLine(string Name, AccessRole Role, IReadOnlyList<string>? Clusters = null);
 
 /// <summary>What still works after a person or an API key has been removed.</summary>
 internal sealed record Credentials(IReadOnlyList<KeyLine> Keys, IReadOnlyList<KubeconfigLine> Kubeconfigs)

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Setup;
+using Spectre.Console;
 
 namespace Masterplan.Server.Exports;
 
@@ -43,14 +44,7 @@ internal static class Passphrase
 
     public static string ReadHidden(string prompt)
     {
-        Console.Error.Write(prompt);
-        var line = new StringBuilder();
-        while (Console.ReadKey(intercept: true) is { Key: not ConsoleKey.Enter } key)
-            if (key.Key != ConsoleKey.Backspace)
-                line.Append(key.KeyChar);
-            else if (line.Length > 0)
-                line.Length--;
-        Console.Error.WriteLine();
-        return line.ToString();
+        var errors = new AnsiConsoleSettings { Out = new AnsiConsoleOutput(Console.Error), Interactive = InteractionSupport.Yes };
+        return AnsiConsole.Create(errors).Prompt(new TextPrompt<string>(Markup.Escape(prompt.TrimEnd())).Secret(mask: null).AllowEmpty());
     }
 }

@@ -137,12 +137,11 @@ public sealed class SimulateCommandTests : IDisposable
     }
 
     [Fact]
-    public void Workflow_file_in_the_code_page_of_Windows_keeps_its_letters()
+    public async Task Workflow_file_in_the_code_page_of_Windows_is_refused()
     {
-        const string json = """{"name": "Zürich"}""";
-        File.WriteAllText(Path.Combine(_folder, "own.json"), json, Encoding.Latin1);
+        File.WriteAllText(Path.Combine(_folder, "own.json"), """{"definitionId": "own", "name": "Zürich"}""", Encoding.Latin1);
 
-        UserWorkflows.Read(new(_folder)).ShouldHaveSingleItem().Json.ShouldBe(json);
+        ShouldBeRefused(await SimulateAsync("--workflows", _folder), "own.json: A value at line 1 has a byte that is not UTF-8");
     }
 
     [Fact]

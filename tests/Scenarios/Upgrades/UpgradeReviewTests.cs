@@ -9,13 +9,13 @@ public sealed class UpgradeReviewTests
 {
     [Fact]
     [Trait("Length", "long")]
-    public async Task The_public_constructor_needs_no_further_service_to_find_an_obstacle()
+    public async Task A_stopped_container_runtime_blocks_an_upgrade()
     {
         var obstacles = new List<List<string>>();
         var exercise = new Exercise("a review", [], async trial =>
         {
             var scene = trial.Scene;
-            var review = ActivatorUtilities.CreateInstance<UpgradeReview>(scene.Host.Services);
+            var review = scene.Host.Services.GetRequiredService<UpgradeReview>();
             var units = scene.World.Nodes().First(node => !scene.IsMaster(node)).Machine.Units;
             obstacles.Add((await review.ReadAsync(scene.Plan, "v1.36.9", default)).Obstacles);
             await units.Stop("containerd.service");

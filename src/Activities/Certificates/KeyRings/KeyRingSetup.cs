@@ -35,10 +35,6 @@ internal static class KeyRingSetup
     public static void CreateFolder(DirectoryInfo keys) =>
         Directory.CreateDirectory(keys.FullName, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
 
-    /// <summary>Encrypts with the oldest key, as releases up to 0.5.0 do.</summary>
-    internal static IDataProtector Protector(DirectoryInfo keys) =>
-        DataProtectionProvider.Create(keys, builder => builder.UseKeyRing(keys)).CreateProtector(Purpose);
-
     private sealed class OldestKey : IDefaultKeyResolver
     {
         public DefaultKeyResolution ResolveDefaultKeyPolicy(DateTimeOffset now, IEnumerable<IKey> allKeys) =>

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using System.Text.Unicode;
 using Masterplan.Activities.Workflows.Steps;
 using YamlDotNet.Core;
 
@@ -14,13 +15,17 @@ internal static partial class ManifestText
     /// <summary>A file without objects is a fault, because it would delete all that its predecessor had.</summary>
     public static (List<JsonObject> Objects, List<string> Faults) ReadFile(byte[] file)
     {
-        var text = JoinedFileStart().Replace(SpecText.Decode(file), "");
+        var text = UserText.Read(file);
         if (text.Contains('\0'))
-            return ([], ["The file has a zero byte, so it is no text. Its address may be that of an archive."]);
+            return ([], ["The file has a zero byte, so it is no text in UTF-8. Its address may be that of an archive."]);
 
         var (objects, faults) = Read(text, allowsDuplicateKeys: true);
         if (objects.Count + faults.Count == 0)
             faults.Add("The file has no object. To delete a manifest's objects, remove its entry.");
+
+        // Some published CRDs have the replacement character itself in a description.
+        if (!Utf8.IsValid(file))
+            faults.AddRange(objects.Select(item => UserText.FaultOf(item, text)).OfType<string>().Take(1));
 
         return (objects, faults);
     }
@@ -117,10 +122,6 @@ internal static partial class ManifestText
     private static bool IsText(JsonNode? node) => node is null || node.GetValueKind() == JsonValueKind.String;
 
     private static bool Matches(JsonNode? node, Regex pattern) => IsText(node) && pattern.IsMatch($"{node}");
-
-    /// <summary>`cat` keeps the byte order mark of each file.</summary>
-    [GeneratedRegex(@"(?<=[\r\n])\uFEFF")]
-    private static partial Regex JoinedFileStart();
 
     [GeneratedRegex(@"\A([a-z0-9][a-z0-9.-]*/)?[a-z][a-z0-9-]*\z")]
     private static partial Regex ApiVersion();

@@ -7,9 +7,6 @@ internal static class SpecEditor
 {
     public static string WithWorkers(string yaml, int count, string? pool = null) => With(yaml, [Count(pool, count)]);
 
-    /// <summary>The numbers that no worker of the pool has.</summary>
-    public static string WithSkipped(string yaml, IEnumerable<int> numbers, string? pool = null) => With(yaml, [Skip(pool, numbers)]);
-
     /// <summary>Changes only what differs from the pool as the text has it.</summary>
     public static string WithNumbers(string yaml, string pool, WorkersSpec known, int count, IReadOnlyList<int> skip) =>
         WithNumbers(yaml, [new PoolNumbers(pool, known, count, skip)]);

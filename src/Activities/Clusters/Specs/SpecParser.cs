@@ -52,15 +52,13 @@ internal sealed class SpecParser
         }
         catch (YamlException exception)
         {
-            var found = new SyntaxFault((int)exception.Start.Line, (int)exception.Start.Column, exception.Message);
-            throw Refusal((SyntaxFault.CauseIn(yaml, found.Line, (int)exception.End.Line) ?? found).ToString());
+            throw Refusal(SyntaxFault.Of(yaml, exception).ToString());
         }
         catch (Exception exception) when (exception is InvalidOperationException or ArgumentException or OverflowException)
         {
             // YamlDotNet reports some unclosed brackets and bad escapes like this, without a place.
             var line = (int)(parser._parser.Current?.End.Line ?? 1);
-            var fault = SyntaxFault.CauseIn(yaml, line, int.MaxValue) ?? new(line, 1, "Check the brackets, quotes and escapes from here.");
-            throw Refusal(fault.ToString());
+            throw Refusal(new SyntaxFault(line, 1, "Check the brackets, quotes and escapes from here.").ToString());
         }
     }
 
@@ -95,6 +93,9 @@ internal sealed class SpecParser
         if (depth > _limits.Depth && first is not Scalar)
             throw Refusal($"Line {first.Start.Line} is nested deeper than {_limits.Depth} levels.");
         Count(first, 1, (first as Scalar)?.Value.Length ?? 0);
+        if (first is Scalar { Value: var text } && text.Contains(UserText.Undecodable) && _limits == SpecLimits.OfNewText)
+            throw Refusal(UserText.Refusal(first.Start.Line + LinesBefore(UserText.Undecodable, (Scalar)first)));
+
         var node = first switch
         {
             Scalar scalar => ReadScalar(scalar),
@@ -126,6 +127,10 @@ internal sealed class SpecParser
         if (_characters > _limits.Characters)
             throw Refusal($"Up to line {place.Start.Line}, aliases expand the text to more than {_limits.Characters} characters.");
     }
+
+    /// <summary>The content of a literal block begins below its header, and keeps its lines.</summary>
+    private static int LinesBefore(char character, Scalar scalar) =>
+        scalar.Style == ScalarStyle.Literal ? 1 + scalar.Value.AsSpan(0, scalar.Value.IndexOf(character)).Count('\n') : 0;
 
     private static SpecNode ReadScalar(Scalar scalar)
     {

@@ -77,7 +77,8 @@ internal static partial class SpecSpellings
             nameof(ClusterSpec.Zone) => Zone().IsMatch(trimmed) ? trimmed.ToLowerInvariant() : trimmed,
             nameof(NodePoolSpec.Taints) => Effect().Replace(trimmed, effect => NodeTaintEffect(effect.Value)),
             nameof(NodePoolSpec.InstanceType) or nameof(NetworkSpec.Plugin) or nameof(AddOnsSpec.Ingress)
-                or nameof(AddOnsSpec.StandbyIngress)
+                or nameof(AddOnsSpec.StandbyIngress) or nameof(NetworkSpec.Encryption)
+                or nameof(OperatingSystemSpec.BootMode) or nameof(ApplicationSpec.Mode)
                 or nameof(KubernetesSpec.EndpointName) or nameof(KubernetesSpec.ClusterDomain) => trimmed.ToLowerInvariant(),
             nameof(ClusterSpec.Name) or nameof(NetworkSpec.PodCidr) or nameof(KubernetesSpec.ServiceCidr) or nameof(BackupSpec.Bucket)
                 or nameof(OperatingSystemSpec.ImageMd5) => trimmed,

@@ -4,26 +4,10 @@ using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Clusters.Specs;
 
-/// <summary>Turns a file, as editors and shells save it, into text that a YAML parser reads.</summary>
+/// <summary>Turns a spec, as people write and paste it, into text that a YAML parser reads.</summary>
 internal static partial class SpecText
 {
     internal const char ByteOrderMark = '\uFEFF';
-
-    /// <summary>Detects UTF-16 and UTF-32 as YAML 1.2 does, in section 5.2. Bytes that are not UTF-8 are read as Windows-1252.</summary>
-    public static string Decode(ReadOnlySpan<byte> bytes)
-    {
-        var encoding = bytes switch
-        {
-            [0, 0, 0xFE, 0xFF, ..] or [0, 0, 0, _, ..] => new UTF32Encoding(bigEndian: true, byteOrderMark: false),
-            [0xFF, 0xFE, 0, 0, ..] or [_, 0, 0, 0, ..] => Encoding.UTF32,
-            [0xFE, 0xFF, ..] or [0, _, ..] => Encoding.BigEndianUnicode,
-            [0xFF, 0xFE, ..] or [_, 0, ..] => Encoding.Unicode,
-            [0xEF, 0xBB, 0xBF, ..] => Encoding.UTF8,
-            _ when Utf8.IsValid(bytes) => Encoding.UTF8,
-            _ => CodePagesEncodingProvider.Instance.GetEncoding(1252)!,
-        };
-        return encoding.GetString(bytes).TrimStart(ByteOrderMark);
-    }
 
     /// <summary>True for a text with nothing but white space, comments and document markers.</summary>
     public static bool IsBlank(string text)

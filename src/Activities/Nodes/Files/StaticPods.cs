@@ -132,9 +132,6 @@ internal sealed record StaticPod(string Name, string Image, NodeFile Manifest, I
     /// <summary>Every static pod has it, and no other pod.</summary>
     public const string Label = "tier=node";
 
-    /// <summary>etcd and the API server change apart from the other pods of a node.</summary>
-    public bool ChangesAlone => Name is StaticPods.Etcd or StaticPods.ApiServer;
-
     /// <summary>Whether the pod reads changed files without a restart. Its uid then ignores them.</summary>
     internal bool Reloads { get; init; }
 

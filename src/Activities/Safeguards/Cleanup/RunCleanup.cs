@@ -9,6 +9,7 @@ using Masterplan.Activities.Nodes.Reboots;
 using Masterplan.Activities.Safeguards.Reservations;
 using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Activities.Workflows.Steps;
+using Polly;
 
 namespace Masterplan.Activities.Safeguards.Cleanup;
 
@@ -23,7 +24,12 @@ internal sealed class RunCleanup(
     IKubernetesClients kubernetes,
     RebootLock rebootLock)
 {
-    private const int Tries = 3;
+    private static readonly ResiliencePipeline Retries = new ResiliencePipelineBuilder().AddRetry(new()
+    {
+        MaxRetryAttempts = 2,
+        Delay = TimeSpan.Zero,
+        ShouldHandle = new PredicateBuilder().Handle<Exception>(Transience.IsTransient),
+    }).Build();
 
     public async Task CleanAsync(string run, CancellationToken cancellationToken = default)
     {
@@ -128,22 +134,13 @@ internal sealed class RunCleanup(
     /// <summary>A cancelled run has no durable waits, so a dropped connection is retried at once.</summary>
     internal static async Task TryAsync(Func<Task> giveBack, List<Exception> failures)
     {
-        for (var attempt = 1; ; attempt++)
+        try
         {
-            try
-            {
-                await giveBack();
-                return;
-            }
-            catch (Exception exception) when (Transience.IsTransient(exception) && attempt < Tries)
-            {
-                // The next attempt may succeed.
-            }
-            catch (Exception exception) when (exception is not OperationCanceledException)
-            {
-                failures.Add(exception);
-                return;
-            }
+            await Retries.ExecuteAsync(async _ => await giveBack());
+        }
+        catch (Exception exception) when (exception is not OperationCanceledException)
+        {
+            failures.Add(exception);
         }
     }
 

@@ -39,20 +39,12 @@ internal static class CloudLists
         where T : class
     {
         var all = (await list()).ToList();
-        try
+        foreach (var id in expected.Except(all.ConvertAll(one => idOf(one))))
         {
-            foreach (var id in expected.Except(all.ConvertAll(one => idOf(one))))
-            {
-                if (await find(id) is { } unlisted)
-                    all.Add(unlisted);
-            }
+            if (await find(id) is { } unlisted)
+                all.Add(unlisted);
+        }
 
-            return all;
-        }
-        catch (ExoscaleException refusal) when (refusal.Kind == ExoscaleErrorKind.Credentials)
-        {
-            // A key with the policy of 0.6.0 may only list volumes and snapshots.
-            return [.. all.UnionBy(await list(), idOf)];
-        }
+        return all;
     }
 }

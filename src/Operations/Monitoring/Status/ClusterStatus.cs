@@ -128,12 +128,7 @@ internal sealed record ClusterStatus
     public IReadOnlyList<RunLine> Runs { get; init; } = [];
 
     /// <summary>The first of them that is no scheduled backup.</summary>
-    public RunLine? Run
-    {
-        get => RunLine.Primary(Runs);
-        // A server of an earlier release sends only this.
-        init => Runs = Runs.Count == 0 && value is not null ? [value] : Runs;
-    }
+    public RunLine? Run => RunLine.Primary(Runs);
 
     /// <summary>Null unless an apply has begun and not succeeded.</summary>
     public UnappliedSpec? Apply { get; init; }

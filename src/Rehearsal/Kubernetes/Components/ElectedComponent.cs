@@ -89,7 +89,8 @@ internal sealed class ControllerManagerOptions : ElectedOptions
     }
 }
 
-internal sealed class SchedulerOptions(ProgramStart start) : ElectedOptions(start, ProgramFlags.Parse(start), 10259, "system:kube-scheduler");
+internal sealed class SchedulerOptions(ProgramStart start)
+    : ElectedOptions(start, ProgramFlags.Parse(start), 10259, "system:kube-scheduler");
 
 internal sealed class KubeProxyOptions
 {

@@ -8,7 +8,8 @@ using Microsoft.Extensions.Hosting;
 
 namespace Masterplan.Rehearsal.Kubernetes.Http;
 
-internal sealed class ApiServer(ApiCluster cluster, string machine, string version, X509Certificate2 certificate, Authenticator authenticator,
+internal sealed class ApiServer(
+    ApiCluster cluster, string machine, string version, X509Certificate2 certificate, Authenticator authenticator,
     bool authorizes, Func<bool> hasStorage)
 {
     private bool _hasStarted = CanStart(cluster);

@@ -17,13 +17,6 @@ internal static partial class HttpHeader
             throw Refusal($"The header '{name}' has a line break or a control character. Send such a value in the body.");
     }
 
-    /// <summary>.NET reads the headers of a response as Latin-1.</summary>
-    public static string Decode(string received)
-    {
-        var bytes = Encoding.Latin1.GetBytes(received);
-        return received.All(letter => letter <= byte.MaxValue) && Utf8.IsValid(bytes) ? Encoding.UTF8.GetString(bytes) : received;
-    }
-
     private static FaultException Refusal(string message) => new("BadHeader", "HTTP", "Header", message);
 
     [GeneratedRegex(@"\A[A-Za-z0-9!#$%&'*+.^_`|~-]+\z")]

@@ -16,6 +16,7 @@ internal sealed class HttpSender : IDisposable
         (_options, _time, _connections) = (options, time, new OutboundConnections(options.AllowPrivateAddresses));
         var handler = _connections.CreateHandler();
         handler.RequestHeaderEncodingSelector = (_, _) => Encoding.UTF8;
+        handler.ResponseHeaderEncodingSelector = (_, _) => Encoding.UTF8;
         _client = new HttpClient(options.Transport(handler))
         {
             Timeout = Timeout.InfiniteTimeSpan,
@@ -97,7 +98,7 @@ internal sealed class HttpSender : IDisposable
             // Cookies are secrets, and outputs are stored.
             Headers = answer.Headers.Concat(answer.Content.Headers)
             .Where(header => !header.Key.StartsWith("Set-Cookie", StringComparison.OrdinalIgnoreCase))
-            .ToDictionary(header => header.Key, header => HttpHeader.Decode(string.Join(", ", header.Value))),
+            .ToDictionary(header => header.Key, header => string.Join(", ", header.Value)),
             RetryAfter = answer.Headers.RetryAfter is { } wait ? wait.Delta ?? wait.Date - _time.GetUtcNow() : null,
             Summary = $"{call.Method} {call.Shown} returned {(int)answer.StatusCode}",
         };

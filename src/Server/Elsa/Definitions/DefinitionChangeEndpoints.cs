@@ -56,8 +56,11 @@ internal static class DefinitionChangeEndpoints
         {
             using var content = new MemoryStream();
             await file.CopyToAsync(content);
-            var model = References.Parse(SpecText.Decode(content.ToArray()))
-                ?? throw new RequestRefusedException(file.FileName, "This is not a JSON object.");
+            var text = UserText.Read(content.ToArray());
+            var model = References.Parse(text) ?? throw new RequestRefusedException(file.FileName, "This is not a JSON object in UTF-8.");
+            if (UserText.FaultOf(model, text) is { } undecodable)
+                throw new RequestRefusedException(file.FileName, undecodable);
+
             await models.SaveAsync(model, $"{file.FileName}: ", publishes: false);
         }
 

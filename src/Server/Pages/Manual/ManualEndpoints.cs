@@ -30,10 +30,6 @@ internal static class ManualEndpoints
 
     private static IResult Show(string path)
     {
-        // Not permanent: browsers would remember that, and a later release may use the address again.
-        if (Files.Value.RedirectOf(path) is { } target)
-            return Results.Redirect(target);
-
         var view = new ManualView(Files.Value.Contents.Groups) { Page = Files.Value.Find(path) };
         if (view.Page is null)
             return Answer(view with { Notice = "The manual has no page at this address." }, StatusCodes.Status404NotFound);

@@ -9,7 +9,6 @@ internal sealed class ManualFiles
     private const string ContributorsFolder = "contributing/";
     private const string ContentsFile = $"{Folder}README.md";
     private const string KeywordsFile = $"{Folder}keywords.txt";
-    private const string RedirectsFile = $"{Folder}redirects.txt";
 
     private static readonly Dictionary<string, string> Others = new(StringComparer.Ordinal)
     {
@@ -22,17 +21,14 @@ internal sealed class ManualFiles
     };
 
     private readonly Dictionary<string, ManualPage> _pages;
-    private readonly Dictionary<string, string> _redirects;
 
     public ManualFiles(string directory)
     {
         string[] folders = [Folder, ContributorsFolder];
-        _redirects = ReadList(directory, RedirectsFile).ToDictionary(line => line.Path, line => $"{Root}/{line.Value}");
         _pages = folders
             .SelectMany(folder => Directory.EnumerateFiles(Path.Combine(directory, folder), "*.md", SearchOption.AllDirectories))
             .Select(path => Path.GetRelativePath(directory, path))
             .Union(Others.Keys)
-            .Where(file => RedirectOf(file) is null) // An update in place leaves the files of moved pages behind.
             .Select(file => ManualPage.Read(file, File.ReadAllText(Path.Combine(directory, file))))
             .ToDictionary(page => page.Path, StringComparer.Ordinal);
         Keywords = ReadList(directory, KeywordsFile).ToLookup(line => line.Path, line => line.Value);
@@ -70,9 +66,6 @@ internal sealed class ManualFiles
     }
 
     public ManualPage? Find(string path) => _pages.GetValueOrDefault(PathOf(path.Trim('/')));
-
-    /// <summary>The new address of a page that an earlier release had. Null if the page has not moved.</summary>
-    public string? RedirectOf(string path) => _redirects.GetValueOrDefault(PathOf(path.Trim('/')));
 
     /// <summary>Each line has a page, a colon and a value.</summary>
     private static IEnumerable<(string Path, string Value)> ReadList(string directory, string file) =>

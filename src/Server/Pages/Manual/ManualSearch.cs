@@ -1,19 +1,26 @@
 using System.Text.RegularExpressions;
+using Microsoft.Data.Sqlite;
 
 namespace Masterplan.Server.Pages.Manual;
 
-/// <summary>Ranks pages with BM25F: a word counts most in a title or among the keywords, then in a heading, then in the text.</summary>
-internal sealed partial class ManualSearch
+/// <summary>Ranks pages with SQLite's FTS5. A word counts most in a title or among the keywords, then in a heading.</summary>
+internal sealed partial class ManualSearch : IDisposable
 {
     public const int LongestQuery = 200;
 
-    private const int MostResults = 20;
-    private const int ExcerptLength = 220;
-    private const double TitleWeight = 8;
-    private const double HeadingWeight = 3;
+    private const int MostCompletions = 20;
 
-    /// <summary>BM25's k1 and b.</summary>
-    private const double Saturation = 6, LengthEffect = 0.75;
+    private const string Tables = """
+        CREATE VIRTUAL TABLE pages USING fts5(title, keywords, headings, text, tokenize = porter);
+        CREATE VIRTUAL TABLE sections USING fts5(page UNINDEXED, heading, text, tokenize = porter);
+        """;
+
+    private const string BestPages = "SELECT rowid, title FROM pages WHERE pages MATCH ?1 ORDER BY bm25(pages, 8, 8, 3, 0.15) LIMIT 20";
+
+    private const string BestSection = """
+        SELECT rowid, snippet(sections, 2, '', '', ' … ', 36) FROM sections
+        WHERE sections MATCH ?1 AND page = ?2 ORDER BY bm25(sections, 0, 8, 1) LIMIT 1
+        """;
 
     /// <summary>Questions are full of these words. Many are rare in a manual, so they would outweigh the topic.</summary>
     private static readonly HashSet<string> Fillers =
@@ -21,99 +28,95 @@ internal sealed partial class ManualSearch
         .. "a an the this that these those some any and but or so if as at by about for from in into of on to with using".Split(' '),
         .. "i me my we us our you your it its they them their there someone somebody something anyone anything please".Split(' '),
         .. "am is are was were be been do does did have has had can could should would will want need".Split(' '),
-        .. "how what when where which why s t".Split(' '),
+        .. "how what when where which why now s t".Split(' '),
     ];
 
-    private static readonly string[] Endings = "ability ations ation ating able ated ates ate ing ers ies ied er ed es ly e s y".Split(' ');
-
-    private readonly List<Entry> _entries;
+    private readonly SqliteConnection _index = new("Data Source=:memory:");
+    private readonly Lock _lock = new();
+    private readonly List<ManualPage> _pages;
+    private readonly List<ManualSection> _sections = [];
+    private readonly HashSet<string> _words = [];
 
     public ManualSearch(IEnumerable<ManualPage> pages, ManualPage contents, ILookup<string, string> keywords)
     {
         var lines = contents.Groups.SelectMany(group => group.Links).ToLookup(link => link.Path, link => link.Line);
-        var texts = pages.Select(page => (Page: page, Words: WordsOf(string.Join(' ', page.Sections.Select(one => one.Text))))).ToList();
-        var usualLength = texts.Average(text => text.Words.Count);
-        _entries = texts.ConvertAll(text =>
-        {
-            var weights = new Dictionary<string, double>(StringComparer.Ordinal);
-            Add(text.Words, 1 / (1 - LengthEffect + (LengthEffect * text.Words.Count / usualLength)));
-            Add(text.Page.Sections.Skip(1).SelectMany(section => WordsOf(section.Heading)).Distinct(), HeadingWeight);
-            Add(lines[text.Page.Path].Append(text.Page.Title).SelectMany(WordsOf).Distinct(), TitleWeight);
-            Add(keywords[text.Page.Path].SelectMany(WordsOf).Distinct(), TitleWeight);
-            return new Entry(text.Page, weights);
-
-            void Add(IEnumerable<string> words, double weight)
-            {
-                foreach (var word in words)
-                    weights[word] = weights.GetValueOrDefault(word) + weight;
-            }
-        });
+        _pages = [.. pages];
+        _index.Open();
+        Query(Tables);
+        foreach (var (number, page) in _pages.Index())
+            Add(number, page, string.Join(' ', lines[page.Path].Append(page.Title)), string.Join(' ', keywords[page.Path]));
     }
 
     /// <summary>The query is only text: it has no operators.</summary>
     public IReadOnlyList<SearchHit> Find(string query)
     {
-        var words = WordsOf(query).Distinct().ToDictionary(word => word, RarityOf);
-        return
-        [
-            .. _entries
-                .Select(entry => (entry.Page, Score: words.Sum(word => word.Value * Saturated(entry.Weights.GetValueOrDefault(word.Key)))))
-                .Where(found => found.Score > 0)
-                .OrderByDescending(found => found.Score)
-                .Take(MostResults)
-                .Select(found => HitOf(found.Page, words)),
-        ];
+        var match = string.Join(" OR ", WordsOf(query).SelectMany(Completed).Distinct().Select(word => $"\"{word}\""));
+        if (match.Length == 0)
+            return [];
+
+        lock (_lock)
+            return Query(BestPages, match).ConvertAll(found => HitOf(found.Row, match));
     }
 
-    private static double Saturated(double weight) => weight / (weight + Saturation);
+    public void Dispose() => _index.Dispose();
 
-    private static List<string> WordsOf(string text) =>
-        [.. Word().Matches(text).Select(word => word.Value.ToLowerInvariant()).Where(word => !Fillers.Contains(word)).Select(Stem)];
-
-    /// <summary>Crude, but the same for the query and the text: "rotate", "rotating" and "rotation" all become "rot".</summary>
-    private static string Stem(string word)
-    {
-        var ending = Array.Find(Endings, Fits);
-        var stem = word[..^(ending?.Length ?? 0)];
-        return stem is [.., _, _, var last, var same] && last == same ? stem[..^1] : stem;
-
-        bool Fits(string one) => word.EndsWith(one, StringComparison.Ordinal) && word.Length - one.Length >= (one == "s" ? 2 : 3);
-    }
-
-    private static SearchHit HitOf(ManualPage page, Dictionary<string, double> words)
-    {
-        var best = page.Sections.MaxBy(section =>
-        {
-            var (heading, text) = (WordsOf(section.Heading), WordsOf(section.Text));
-            return words.Sum(word => word.Value * Saturated((heading.Count(word.Key.Equals) * TitleWeight) + text.Count(word.Key.Equals)));
-        })!;
-        var isTop = best == page.Sections[0];
-        return new(page.Title, isTop ? null : best.Heading, isTop ? page.Path : $"{page.Path}#{best.Anchor}", ExcerptOf(best.Text, words));
-    }
-
-    /// <summary>Begins with the sentence that has the rarest word of the query.</summary>
-    private static string ExcerptOf(string text, Dictionary<string, double> words)
-    {
-        var found = Word().Matches(text).MaxBy(word => words.GetValueOrDefault(Stem(word.Value.ToLowerInvariant())))?.Index ?? 0;
-        var sentence = text[..found].LastIndexOf(". ", StringComparison.Ordinal) is var end and >= 0 ? end + 2 : 0;
-        var start = found - sentence < ExcerptLength / 2 ? sentence : found;
-        if (text.Length - start <= ExcerptLength)
-            return text[start..];
-
-        var excerpt = text.Substring(start, ExcerptLength);
-        return $"{excerpt[..Math.Max(excerpt.LastIndexOf(' '), 1)]} …";
-    }
+    private static IEnumerable<string> WordsOf(string text) =>
+        Word().Matches(text).Select(word => word.Value.ToLowerInvariant()).Where(word => !Fillers.Contains(word)).Distinct();
 
     [GeneratedRegex(@"[\p{L}\p{N}]+")]
     private static partial Regex Word();
 
-    private double RarityOf(string word)
+    /// <summary>FTS5 would compare a prefix with stems, and "certifica" begins no stem.</summary>
+    private IEnumerable<string> Completed(string word)
     {
-        var pages = _entries.Count(entry => entry.Weights.ContainsKey(word));
-        return Math.Log(1 + ((_entries.Count - pages + 0.5) / (pages + 0.5)));
+        if (_words.Contains(word))
+            return [word];
+
+        var longer = _words.Where(known => known.StartsWith(word, StringComparison.Ordinal)).OrderBy(known => known.Length);
+        return longer.Take(MostCompletions).Prepend(word);
     }
 
-    private sealed record Entry(ManualPage Page, Dictionary<string, double> Weights);
+    private void Add(int number, ManualPage page, string title, string keywords)
+    {
+        var headings = string.Join(' ', page.Sections.Skip(1).Select(section => section.Heading));
+        var text = string.Join(' ', page.Sections.Select(section => section.Text));
+        _words.UnionWith(WordsOf($"{title} {keywords} {headings} {text}"));
+        Query("INSERT INTO pages (rowid, title, keywords, headings, text) VALUES (?1, ?2, ?3, ?4, ?5)",
+            number, Once(title), Once(keywords), Once(headings), text);
+        foreach (var section in page.Sections)
+        {
+            Query("INSERT INTO sections (rowid, page, heading, text) VALUES (?1, ?2, ?3, ?4)",
+                _sections.Count, number, section.Heading, section.Text);
+            _sections.Add(section);
+        }
+
+        static string Once(string words) => string.Join(' ', WordsOf(words));
+    }
+
+    /// <summary>No section matches if only the page's keywords do.</summary>
+    private SearchHit HitOf(int number, string match)
+    {
+        var page = _pages[number];
+        if (Query(BestSection, match, number) is not [var (row, excerpt)])
+            return new(page.Title, null, page.Path, page.Sections[0].Text.Split(". ")[0]);
+
+        var section = _sections[row];
+        if (section == page.Sections[0])
+            return new(page.Title, null, page.Path, excerpt.Trim());
+
+        return new(page.Title, section.Heading, $"{page.Path}#{section.Anchor}", excerpt.Trim());
+    }
+
+    private List<(int Row, string Text)> Query(string sql, params object[] values)
+    {
+        using var command = new SqliteCommand(sql, _index);
+        command.Parameters.AddRange(values.Select((value, index) => new SqliteParameter($"?{index + 1}", value)));
+        using var reader = command.ExecuteReader();
+        var rows = new List<(int, string)>();
+        while (reader.Read())
+            rows.Add((reader.GetInt32(0), reader.GetString(1)));
+        return rows;
+    }
 }
 
 internal sealed record SearchHit(string Title, string? Heading, string Path, string Excerpt);

@@ -7,6 +7,7 @@ using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Releases;
 using Masterplan.Services;
+using Masterplan.Tests.Support;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
@@ -89,7 +90,7 @@ public sealed class BackupCopiesTests(BackupCopiesTests.Server server) : IClassF
         await using var host = await TestHost.StartAsync();
         host.Clock.AdjustTime(set.RecordedAt);
 
-        var (id, isNew) = await CopiesOf(host, KeyRingSetup.Protector(new(set.Keys))).FetchAsync(bucket, "demo", EtcdBackups.Latest, Token);
+        var (id, isNew) = await CopiesOf(host, OldestKey.Protector(new(set.Keys))).FetchAsync(bucket, "demo", EtcdBackups.Latest, Token);
 
         isNew.ShouldBeTrue();
         var backups = host.Services.GetRequiredService<EtcdBackups>();

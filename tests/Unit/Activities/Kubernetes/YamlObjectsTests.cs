@@ -10,7 +10,7 @@ public sealed class YamlObjectsTests
     [InlineData("a: '1'", """{"a":"1"}""")]
     [InlineData("a: \"true\"", """{"a":"true"}""")]
     [InlineData("a: true", """{"a":true}""")]
-    [InlineData("a: yes", """{"a":"yes"}""")]
+    [InlineData("a: yes", """{"a":true}""")]
     [InlineData("a: ~", """{"a":null}""")]
     [InlineData("a:", """{"a":null}""")]
     [InlineData("a: ''", """{"a":""}""")]
@@ -21,7 +21,7 @@ public sealed class YamlObjectsTests
     [InlineData("a: [1, x]", """{"a":[1,"x"]}""")]
     [InlineData("a: {}", """{"a":{}}""")]
     [InlineData("a: |\n  1\n", "{\"a\":\"1\\n\"}")]
-    public void A_plain_scalar_has_the_type_of_the_core_schema_and_a_quoted_one_is_text(string yaml, string json) =>
+    public void A_plain_scalar_has_the_type_that_kubectl_gives_it_and_a_quoted_one_is_text(string yaml, string json) =>
         YamlObjects.Parse(yaml).Single().ToJsonString().ShouldBe(json);
 
     [Fact]

@@ -6,13 +6,14 @@ using Microsoft.AspNetCore.Routing;
 
 namespace Masterplan.Host.Tests.Surface;
 
-/// <summary>Every route, and for our own API its parameters and the fields of requests and answers.</summary>
+/// <summary>The routes of the APIs, and for our own its parameters and the fields of requests and answers.</summary>
 internal static partial class HttpSurface
 {
     public static async Task<IEnumerable<string>> LinesAsync(TestServer server)
     {
         var routes = from endpoint in server.Endpoints.OfType<RouteEndpoint>()
                      from method in endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods ?? ["ANY"]
+                     where IsForPrograms().IsMatch(endpoint.RoutePattern.RawText!)
                      select Route(method, endpoint.RoutePattern.RawText!);
         using var answer = await server.SendAsync(HttpMethod.Get, "/api/openapi.json", token: await server.TokenAsync(AccessRole.Admin));
         var document = JsonNode.Parse(await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken))!;
@@ -56,6 +57,10 @@ internal static partial class HttpSurface
     }
 
     private static JsonObject Members(JsonNode? node) => node as JsonObject ?? [];
+
+    /// <summary>The pages and forms of the console may change freely.</summary>
+    [GeneratedRegex(@"\A/?((api|elsa|workflows|health|metrics)(/|\z)|login/callback|clusterautoscaler)")]
+    private static partial Regex IsForPrograms();
 
     [GeneratedRegex(@"\{[^}]*\}")]
     private static partial Regex Parameter();

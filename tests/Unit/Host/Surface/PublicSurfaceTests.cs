@@ -1,6 +1,8 @@
 using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Runtime.Authoring;
 using Masterplan.Tests.Support;
 
 namespace Masterplan.Host.Tests.Surface;
@@ -20,12 +22,28 @@ public sealed class PublicSurfaceTests
             .. JsonSurface.Lines(),
             .. await HttpSurface.LinesAsync(server),
             .. DefinitionSurface.Lines(server.Services),
-            .. PackageSurface.Lines(typeof(ExoscaleApi).Assembly),
-            .. PackageSurface.Lines(typeof(ClusterSpec).Assembly),
         ];
         var path = Repository.PathOf("tests", "Unit", "Host", "Surface", "public-surface.txt");
-        offered = [.. offered.Union(PackageSurface.Inherited(offered).Intersect(File.ReadLines(path)))];
         Compare(path, offered, isUpdating: Environment.GetEnvironmentVariable("UPDATE_GOLDEN") == "1");
+    }
+
+    /// <summary>docs/elsa.md shows them. The build for Elsa has UseMasterplan.</summary>
+    [Fact]
+    public void The_documented_types_keep_their_names_and_are_public_with_the_activities_alone()
+    {
+        var others = typeof(DurableActivity).Assembly.GetExportedTypes().Where(type => !type.IsAssignableTo(typeof(Activity)));
+
+        others.Select(type => type.FullName).Order(StringComparer.Ordinal).ShouldBe(
+        [
+            "Masterplan.Activities.Composition.CloudEndpoint",
+            "Masterplan.Activities.Etcd.Backups.BucketKey",
+            "Masterplan.Activities.Workflows.Scopes.ClusterScope",
+            "Masterplan.Activities.Workflows.Steps.MasterplanException",
+            "Masterplan.Activities.Workflows.Steps.Progress",
+        ]);
+        typeof(ExoscaleApi).Assembly.GetExportedTypes().ShouldBeEmpty();
+        File.ReadAllText(Repository.PathOf("src/Activities/Composition/ElsaServer/MasterplanModule.cs"))
+            .ShouldContain("public static IModule UseMasterplan(this IModule elsa, CloudEndpoint cloud, string database, string keys)");
     }
 
     [Theory]

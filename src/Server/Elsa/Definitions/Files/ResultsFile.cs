@@ -42,15 +42,15 @@ internal sealed record ResultsFile(string Name, string Text)
     private static (JsonNode? Root, string? Problem) Parse(string text)
     {
         if (text.Contains('\0'))
-            return (null, "It has a zero byte, so it is no text.");
+            return (null, "It has a zero byte. Save the file as UTF-8.");
 
         try
         {
-            var yaml = new KubernetesYaml(YamlPadding.Blank(text), allowsDuplicateKeys: false, AliasBudget.OfNewText());
+            var yaml = new KubernetesYaml(text, allowsDuplicateKeys: false, AliasBudget.OfNewText());
             return (JsonDocuments.Read(text) ?? [.. yaml.Documents()]) switch
             {
                 [] => (null, "It is empty. Write 'results' or 'cases' into it."),
-                [var only] => (only.Root, null),
+                [var only] => (only.Root, UserText.FaultOf(only.Root, text)),
                 [_, var second, ..] => (null, $"Line {second.Line} begins a second document. List several under 'cases'."),
             };
         }

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Setup;
 using Masterplan.Operations.Workflows;
@@ -114,6 +115,9 @@ internal sealed record WorkflowFile(string Name, string Json)
         try
         {
             var document = DefinitionContent.Parse(Json, Name);
+            if (UserText.FaultOf(document, Json) is { } undecodable)
+                faults.Add(new(Name, undecodable));
+
             StableForm.Detach(document);
             if (References.Text(document["definitionId"]) is { Length: > 0 } id)
                 return new(Name, id, document) { Canned = Results?.Read(document, faults) ?? CannedCases.None };

@@ -1,6 +1,7 @@
 using System.Text;
 using Masterplan.Activities.Certificates.KeyRings;
 using Masterplan.Activities.Clusters.Records;
+using Masterplan.Tests.Support;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.EntityFrameworkCore;
@@ -55,7 +56,7 @@ public sealed class SecretStoreTests : IAsyncLifetime
         ring.GetFiles().Length.ShouldBe(isAnotherAdded ? 2 : 1);
         folder.Delete(recursive: true);
 
-        static IDataProtector Protector(DirectoryInfo keys) => KeyRingSetup.Protector(keys);
+        static IDataProtector Protector(DirectoryInfo keys) => OldestKey.Protector(keys);
     }
 
     [Fact]

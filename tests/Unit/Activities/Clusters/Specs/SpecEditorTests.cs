@@ -40,7 +40,7 @@ public sealed class SpecEditorTests
     [InlineData("workers:\n  skip:\n  - 2\n  - 4\n  count: 3\n", "workers:\n  skip:\n   [2, 5]\n  count: 3\n")]
     public void Only_the_skipped_numbers_change(string before, string after)
     {
-        SpecEditor.WithSkipped(before, [2, 5]).ShouldBe(after);
+        SpecEditor.WithNumbers(before, "worker", new() { Count = 3 }, count: 3, [2, 5]).ShouldBe(after);
         ClusterSpecReader.Read(after, "demo").Workers.ShouldSatisfyAllConditions(workers => workers.Skip.ShouldBe([2, 5]), workers => workers.Count.ShouldBe(3));
     }
 

@@ -57,7 +57,7 @@ public sealed class SpecPropertiesTests
     [Fact]
     public Task Any_bytes_give_a_spec_or_a_refusal() => Files.HoldsAsync(Cases, bytes =>
     {
-        var yaml = SpecText.Decode(bytes);
+        var yaml = UserText.Read(bytes);
         try
         {
             var accepted = SpecRevision.Revise(null, "demo", new(yaml));
@@ -68,7 +68,7 @@ public sealed class SpecPropertiesTests
             refusal.Faults.ShouldNotBeEmpty();
             refusal.Faults.ShouldAllBe(fault => fault.Message.Length > 0 && !fault.ToString().Any(char.IsControl));
         }
-    }, bytes => JsonSerializer.Serialize(SpecText.Decode(bytes)));
+    }, bytes => JsonSerializer.Serialize(UserText.Read(bytes)));
 
     [Fact]
     public Task An_edit_of_any_readable_text_changes_only_its_fields() =>
@@ -77,7 +77,7 @@ public sealed class SpecPropertiesTests
             var (spec, _, faults) = ClusterSpecReader.Bind(yaml, "demo", isStored: false);
             if (faults.Count > 0)
                 return;
-            var edited = SpecEditor.WithSkipped(SpecEditor.WithWorkers(yaml, 77), [3, 5]);
+            var edited = SpecEditor.WithNumbers(yaml, "worker", spec.Workers, count: 77, [3, 5]);
             var expected = spec with { Workers = spec.Workers with { Count = 77, Skip = [3, 5] } };
             Values(ClusterSpecReader.Bind(edited, "demo", isStored: false).Spec).ShouldBe(Values(expected));
         }, yaml => JsonSerializer.Serialize(yaml));

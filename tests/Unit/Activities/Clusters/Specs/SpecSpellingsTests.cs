@@ -62,7 +62,7 @@ public sealed class SpecSpellingsTests
         ClusterSpecReader.Read(Edited(spelling), "demo").Workers.Count.ShouldBe(7);
 
         static string Edited(string yaml) =>
-            SpecEditor.WithKubernetesVersion(SpecEditor.WithSkipped(SpecEditor.WithWorkers(yaml, 7), [2]), "v1.36.8");
+            SpecEditor.WithKubernetesVersion(SpecEditor.WithNumbers(yaml, "worker", new(), count: 7, [2]), "v1.36.8");
     }
 
     [Theory]
@@ -78,13 +78,48 @@ public sealed class SpecSpellingsTests
     [InlineData("utf-16BE")]
     [InlineData("utf-32")]
     [InlineData("utf-32BE")]
-    [InlineData("iso-8859-1")]
-    public void An_encoding_is_detected_with_and_without_its_mark(string name)
+    public void A_byte_order_mark_names_the_encoding(string name)
     {
         const string Text = "# Zürich\nzone: ch-dk-2\n";
         var encoding = Encoding.GetEncoding(name);
-        SpecText.Decode(encoding.GetBytes(Text)).ShouldBe(Text);
-        SpecText.Decode([.. encoding.GetPreamble(), .. encoding.GetBytes(Text)]).ShouldBe(Text);
+        UserText.Read([.. encoding.GetPreamble(), .. encoding.GetBytes(Text)]).ShouldBe(Text);
+    }
+
+    [Theory]
+    [InlineData("iso-8859-1", "# Zürich\nworkers: {labels: {city: Zürich}}", "line 2")]
+    [InlineData("iso-8859-1", "workers:\n  files:\n  - path: /etc/a\n    content: |\n      a\n      Zürich\n", "line 6")]
+    [InlineData("utf-16", "zone: ch-dk-2", "line 1")]
+    public void A_value_in_another_encoding_is_refused_with_its_line(string name, string yaml, string line)
+    {
+        var message = Refusal(UserText.Read(Encoding.GetEncoding(name).GetBytes(yaml))).Message;
+
+        message.ShouldContain(line);
+        message.ShouldContain("Save the file as UTF-8");
+    }
+
+    [Fact]
+    public void A_comment_in_another_encoding_does_no_harm() =>
+        ClusterSpecReader.Read(UserText.Read(Encoding.Latin1.GetBytes("# Zürich\nzone: ch-dk-2")), "demo").Zone.ShouldBe("ch-dk-2");
+
+    [Theory]
+    [InlineData("zone: @", "ch-dk-2")]
+    [InlineData("network: {plugin: @, encryption: none}", "cilium")]
+    [InlineData("network: {encryption: @}", "wireguard")]
+    [InlineData("operatingSystem: {bootMode: @}", "legacy")]
+    [InlineData("addOns: {ingress: @}", "nginx")]
+    [InlineData("addOns: {standbyIngress: @}", "nginx")]
+    [InlineData("kubernetes: {autoUpgrade: @}", "patch")]
+    [InlineData("kubernetes: {podSecurity: {level: @}}", "baseline")]
+    [InlineData("workers: {instanceType: @}", "standard.large")]
+    [InlineData("access: {firewallRules: [{nodes: @, ports: ['8080'], cidrs: [10.0.0.0/8]}]}", "workers")]
+    [InlineData("access: {firewallRules: [{protocol: @, ports: ['8080'], cidrs: [10.0.0.0/8]}]}", "udp")]
+    [InlineData("hooks: [{name: a, before: b, role: @}]", "master")]
+    [InlineData("charts: [{name: a, namespace: a, repository: 'https://example.org', chart: a, version: 1.0.0, mode: @}]", "once")]
+    public void A_field_with_fixed_choices_accepts_any_letter_case(string yaml, string choice)
+    {
+        Written(choice.ToUpperInvariant()).ShouldBe(Written(choice));
+
+        string Written(string value) => SpecWriter.Write(ClusterSpecReader.Read(yaml.Replace("@", value), "demo"));
     }
 
     [Theory]
@@ -93,10 +128,10 @@ public sealed class SpecSpellingsTests
     [InlineData("workers:\n  diskGib: 20\n  disk_gib: 30", "written twice, as 'diskGib' and as 'disk_gib'", 3)]
     [InlineData("workers:\n  labels:\n    team: [a, b]", "workers.labels['team']: A label takes one value, found a list.", 3)]
     [InlineData("zone: a\nworker: {count: 2}", "Did you mean 'workers'?", 2)]
-    [InlineData("zone: a\naccess:\n  apiCidrs: [10.0.0.0/8\nname: demo", "The '[' is not closed. Add the missing ']'.", 3)]
-    [InlineData("masters: {count: 1\nworkers: {count: 2}", "The '{' is not closed. Add the missing '}'.", 1)]
-    [InlineData("{\n  \"access\": {\"apiCidrs\": [\"a\"}\n}", "Add the missing ']'.", 2)]
-    [InlineData("name: demo\nzone: \"ch-dk-2\nworkers: {}", "The quote is not closed.", 2)]
+    [InlineData("zone: a\naccess:\n  apiCidrs: [10.0.0.0/8\nname: demo", "Check the brackets", 3)]
+    [InlineData("masters: {count: 1\nworkers: {count: 2}", "Check the brackets", 1)]
+    [InlineData("{\n  \"access\": {\"apiCidrs\": [\"a\"}\n}", "did not find expected ',' or ']'", 2)]
+    [InlineData("name: demo\nzone: \"ch-dk-2\nworkers: {}", "double-quoted scalar", 2)]
     [InlineData("masters:\n\tcount: 1", "indented with a tab", 2)]
     [InlineData("masters:\n  count: 1\n\tdiskGib: 20", "indented with a tab", 3)]
     [InlineData("zone: a\n\0workers: {count: 9}", "U+0000", 2)]

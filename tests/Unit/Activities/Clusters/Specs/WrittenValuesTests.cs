@@ -55,8 +55,7 @@ public sealed class WrittenValuesTests
         $"{ManifestText.ReadContent(Yaml.Replace("  text: café", line)).Objects[0]["data"]!["text"]}".ShouldBe("Prix:\u00A0100");
 
     [Theory]
-    [InlineData($"{Yaml}---\n\uFEFF{Yaml}")]
-    [InlineData($"{Yaml}\uFEFF---\n{Yaml}")]
+    [InlineData($"{Yaml}---\n{Yaml}")]
     [InlineData($"{Json}\n\t{Json}")]
     [InlineData($$"""{"kind": "List", "items": [{{Json}}, {"kind": "List", "items": [{{Json}}]}]}{"kind": "List", "items": null}""")]
     public void File_is_read_in_every_form_and_encoding(string text)
@@ -68,6 +67,17 @@ public sealed class WrittenValuesTests
             faults.ShouldBeEmpty();
             objects.Select(item => $"{item["data"]!["text"]}").ShouldBe(["café", "café"]);
         }
+    }
+
+    [Theory]
+    [InlineData($"# café\n{Yaml}")]
+    [InlineData("""{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "a"}, "data": {"text": "café"}}""")]
+    public void Value_of_a_file_in_another_encoding_is_refused(string text)
+    {
+        var line = Array.FindLastIndex(text.Split('\n'), one => one.Contains("café")) + 1;
+
+        ManifestText.ReadFile(Encoding.Latin1.GetBytes(text)).Faults.ShouldBe([UserText.Refusal(line)]);
+        ManifestText.ReadFile(Encoding.UTF8.GetBytes(text.Replace('é', '\uFFFD'))).Faults.ShouldBeEmpty();
     }
 
     [Fact]

@@ -50,12 +50,12 @@ public sealed class ChangeStakesTests
     }
 
     [Fact]
-    public void Only_the_public_methods_for_users_activities_make_a_change_from_text() =>
+    public void No_step_makes_a_change_from_text() =>
         Sources()
-            .Where(source => source.Text.Contains("Activities.Records"))
+            .Where(source => source.Text.Contains("Activities.Clusters.Records;"))
             .Where(source => Regex.IsMatch(source.Text, @"new( Change)?\(\s*ChangeKind\.|new Change\("))
             .Select(source => source.File)
-            .ShouldBe(["CloudStep"]);
+            .ShouldBeEmpty();
 
     [Fact]
     public void Each_verb_is_classified()

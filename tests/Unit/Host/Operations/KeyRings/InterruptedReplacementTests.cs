@@ -2,6 +2,7 @@ using Masterplan.Activities.Certificates.KeyRings;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Host.Tests.Server.Exports;
 using Masterplan.Host.Tests.Server.Formats;
+using Masterplan.Tests.Support;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -129,7 +130,7 @@ public sealed class InterruptedReplacementTests(DatabaseServer server) : IClassF
 
     private async Task ShouldOpenNothingAsync(string keys)
     {
-        var protector = KeyRingSetup.Protector(new(keys));
+        var protector = OldestKey.Protector(new(keys));
         await using var database = await Databases.CreateDbContextAsync();
         foreach (var secret in await database.Secrets.ToListAsync())
             Should.Throw<System.Security.Cryptography.CryptographicException>(() => protector.Unprotect(secret.Content), secret.Name);

@@ -6,6 +6,7 @@ using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Host.Tests.Server.Formats;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Operations.Access;
+using Masterplan.Tests.Support;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
@@ -91,7 +92,7 @@ public sealed class KeyRingReplacementTests : IAsyncLifetime
         await _host.BeginAsync();
         await _host.CompleteAsync();
 
-        var written = KeyRingSetup.Protector(new(_host.Keys)).Protect([1]);
+        var written = OldestKey.Protector(new(_host.Keys)).Protect([1]);
 
         RingKey.FileOf(KeySet.KeyOf(written)!.Value).ShouldBe(_host.Ring.Describe().Key);
     }

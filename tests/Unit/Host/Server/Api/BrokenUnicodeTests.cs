@@ -38,8 +38,7 @@ public sealed class BrokenUnicodeTests(BrokenUnicodeTests.Host host) : IClassFix
     {
         await PublishEchoAsync();
         var others = new List<string>();
-        // HTTP endpoints of workflows decode their body first, which replaces such bytes.
-        foreach (var (path, body) in Requests.Where(request => fault != "é" || !request.Path.StartsWith("/workflows", StringComparison.Ordinal)))
+        foreach (var (path, body) in Requests)
         {
             var (status, text) = await PostAsync(path, new ByteArrayContent(Encoding.Latin1.GetBytes(body.Replace("@", fault))));
             if (status != HttpStatusCode.BadRequest || !text.Contains("is not valid Unicode", StringComparison.Ordinal))

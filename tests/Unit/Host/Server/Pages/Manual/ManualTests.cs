@@ -35,6 +35,8 @@ public sealed partial class ManualTests
     [Theory]
     [InlineData("Velero", "tasks/backups")]
     [InlineData("kured", "tasks/reboots")]
+    [InlineData("Veler", "tasks/backups")]
+    [InlineData("certifica", "tasks/certificates")]
     [InlineData("two of three masters are down, what now", "tasks/disaster-recovery")]
     public void Search_knows_what_readers_call_a_topic(string question, string page) =>
         Files.Search.Find(question)[0].Path.Split('#')[0].ShouldBe($"/docs/{page}");
@@ -74,24 +76,6 @@ public sealed partial class ManualTests
     public void Link_to_source_code_becomes_plain_text() =>
         ManualPage.Read("README.md", "See [the `Step`](src/Step.cs) and [limits](docs/limits.md).").Html
             .ShouldBe("<p>See the <code>Step</code> and <a href=\"/docs/limits\">limits</a>.</p>\n");
-
-    [Fact]
-    public void Every_page_of_an_earlier_release_exists_or_has_a_redirect() =>
-        LinesOf("released-pages.txt").Where(path => !Exists(Files.RedirectOf(path) ?? path)).ShouldBeEmpty();
-
-    [Theory]
-    [InlineData("/docs/trial-runs")]
-    [InlineData("/docs/trial-runs.md")]
-    public async Task Server_redirects_a_moved_page_without_a_login(string path)
-    {
-        await using var server = await TestServer.StartAsync();
-        using var http = new HttpClient { BaseAddress = server.Address };
-
-        using var answer = await http.GetAsync(path, Token);
-
-        answer.StatusCode.ShouldBe(HttpStatusCode.OK);
-        answer.RequestMessage!.RequestUri!.AbsolutePath.ShouldBe("/docs/tasks/simulate");
-    }
 
     [Fact]
     public void Every_form_and_finding_has_its_page()
