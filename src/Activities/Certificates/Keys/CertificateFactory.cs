@@ -4,7 +4,6 @@ using Org.BouncyCastle.Asn1;
 using Org.BouncyCastle.Asn1.X509;
 using Org.BouncyCastle.Asn1.X9;
 using Org.BouncyCastle.Crypto;
-using Org.BouncyCastle.Crypto.Operators;
 using Org.BouncyCastle.Math;
 using Org.BouncyCastle.Security;
 using Org.BouncyCastle.X509;
@@ -21,7 +20,7 @@ internal sealed class CertificateFactory(TimeProvider clock)
     private readonly SecureRandom _random = new();
 
     /// <summary>Importing an authority's key takes longer than signing with it.</summary>
-    private readonly ConcurrentDictionary<IssuedCertificate, (X509Certificate, AsymmetricKeyParameter)> _authorities = new();
+    private readonly ConcurrentDictionary<IssuedCertificate, (X509Certificate, ECDsa)> _authorities = new();
 
     public IssuedCertificate CreateAuthority(string commonName)
     {
@@ -34,7 +33,8 @@ internal sealed class CertificateFactory(TimeProvider clock)
             X509Extensions.BasicConstraints, critical: true, new BasicConstraints(cA: true));
         generator.AddExtension(X509Extensions.KeyUsage, critical: true, usage);
 
-        return Finish(generator, keys.Private, ReadKey(keys.Private));
+        using var signingKey = Pem.ReadKey(keys.Private);
+        return Finish(generator, keys.Private, signingKey);
     }
 
     public IssuedCertificate CreateLeaf(
@@ -71,10 +71,8 @@ internal sealed class CertificateFactory(TimeProvider clock)
         return new(Pem.Write("PUBLIC KEY", keys.Public.GetDerEncoded()), keys.Private);
     }
 
-    private static (X509Certificate, AsymmetricKeyParameter) Import(IssuedCertificate authority) =>
-        (Pem.ReadCertificate(authority.Certificate), ReadKey(authority.PrivateKey));
-
-    private static AsymmetricKeyParameter ReadKey(string pem) => PrivateKeyFactory.CreateKey(Pem.ContentOf(pem));
+    private static (X509Certificate, ECDsa) Import(IssuedCertificate authority) =>
+        (Pem.ReadCertificate(authority.Certificate), Pem.ReadKey(authority.PrivateKey));
 
     private X509V3CertificateGenerator Begin(
         X509Name issuer,
@@ -99,9 +97,11 @@ internal sealed class CertificateFactory(TimeProvider clock)
         return generator;
     }
 
-    private static IssuedCertificate Finish(X509V3CertificateGenerator generator, string key, AsymmetricKeyParameter signingKey)
+    private static IssuedCertificate Finish(
+        X509V3CertificateGenerator generator, string key, ECDsa signingKey)
     {
-        var certificate = generator.Generate(new Asn1SignatureFactory("SHA256withECDSA", signingKey));
+        using var signer = new Signer(signingKey);
+        var certificate = generator.Generate(signer);
         return new(Pem.Write("CERTIFICATE", certificate.GetEncoded()), key);
     }
 
@@ -140,6 +140,26 @@ internal sealed class CertificateFactory(TimeProvider clock)
     {
         var bytes = IPAddress.Parse(address).GetAddressBytes();
         return new GeneralName(GeneralName.IPAddress, new DerOctetString(bytes));
+    }
+
+    /// <summary>The system's library also signs faster.</summary>
+    private sealed class Signer(ECDsa key) : MemoryStream, ISignatureFactory, IStreamCalculator<IBlockResult>
+    {
+        public object AlgorithmDetails => new AlgorithmIdentifier(X9ObjectIdentifiers.ECDsaWithSha256);
+
+        public Stream Stream => this;
+
+        public IStreamCalculator<IBlockResult> CreateCalculator() => this;
+
+        public IBlockResult GetResult()
+        {
+            lock (key)
+            {
+                var signature = key.SignData(
+                    ToArray(), HashAlgorithmName.SHA256, DSASignatureFormat.Rfc3279DerSequence);
+                return new SimpleBlockResult(signature);
+            }
+        }
     }
 }
 

@@ -7,9 +7,11 @@ internal static class Pem
     public static string Write(string label, byte[] content) =>
         PemEncoding.WriteString(label, content) + "\n";
 
-    public static X509Certificate ReadCertificate(string pem) => new(ContentOf(pem));
-
-    public static byte[] ContentOf(string pem) => Convert.FromBase64String(pem[PemEncoding.Find(pem).Base64Data]);
+    public static X509Certificate ReadCertificate(string pem)
+    {
+        var base64 = pem[PemEncoding.Find(pem).Base64Data];
+        return new(Convert.FromBase64String(base64));
+    }
 
     public static ECDsa ReadKey(string pem)
     {
