@@ -23,6 +23,8 @@ internal sealed class SnapshotSet(ClusterScope scope, string backup, List<BoundC
     /// <summary>Grows with each preparation, each accepted order, and each look at snapshots that are still under way.</summary>
     public int Progress => _progress;
 
+    public bool HasClaims => claims.Count > 0;
+
     private CancellationToken Token => scope.CancellationToken;
 
     /// <summary>A snapshot counts only if the cloud has listed it as complete.</summary>

@@ -54,8 +54,12 @@ internal static class VolumeBackup
         {
             var api = await limited.AnyApiServerAsync();
             set ??= new(limited, id, await RetainAsync(limited, api));
-            await TryAsync(scope, () => set.PruneAsync(api));
-            await set.TakeAsync(api);
+            if (set.HasClaims)
+            {
+                await TryAsync(scope, () => set.PruneAsync(api));
+                await set.TakeAsync(api);
+            }
+
             if (await TryAsync(scope, async () => isInUse = await set.PruneAsync(api)) is { } unpruned)
                 scope.Warn($"Old snapshots stay until the next backup. {unpruned}");
         }));
