@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.AddOns;
@@ -8,7 +9,7 @@ namespace Masterplan.Activities.Backups;
 /// <summary>A claim with its PersistentVolume, and the entry of the spec that chooses it.</summary>
 internal sealed record BoundClaim(string Namespace, string Name, JsonObject Volume, VolumeBackupSpec? Entry)
 {
-    public const string Volumes = "/api/v1/persistentvolumes";
+    public static readonly ApiPath Volumes = ApiPath.List<V1PersistentVolume>();
 
     /// <summary>Null for a volume of another driver.</summary>
     public Guid? CloudId { get; } = CloudIdOf(Volume);
@@ -27,7 +28,7 @@ internal sealed record BoundClaim(string Namespace, string Name, JsonObject Volu
     /// <summary>Without ephemeral claims, which end with their pod.</summary>
     public static async Task<List<BoundClaim>> ListAsync(ClusterScope scope, KubernetesApi api)
     {
-        var claims = await api.ItemsAsync("/api/v1/persistentvolumeclaims", scope.CancellationToken);
+        var claims = await api.ItemsAsync(ApiPath.List<V1PersistentVolumeClaim>(), scope.CancellationToken);
         var volumes = await api.ItemsAsync(Volumes, scope.CancellationToken);
         var entries = scope.Plan.Spec.SavedVolumes();
         return

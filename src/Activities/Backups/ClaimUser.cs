@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Connections;
@@ -16,7 +17,7 @@ internal sealed class ClaimUser(JsonObject pod)
     /// <summary>By NAMESPACE/NAME of the claim. Of several pods, it takes the oldest.</summary>
     public static async Task<Dictionary<string, ClaimUser>> ListAsync(KubernetesApi api, CancellationToken token)
     {
-        var pods = api.PagesAsync("/api/v1/pods", token)
+        var pods = api.PagesAsync(ApiPath.List<V1Pod>(), token)
             .Where(one => one.String("status.phase") == "Running" && BoundClaim.UsedBy(one).Any())
             .Select(one => JsonNode.Parse(one.ToJsonString())!.AsObject())
             .OrderBy(one => one.String("metadata.creationTimestamp"), StringComparer.Ordinal);

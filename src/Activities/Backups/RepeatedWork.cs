@@ -11,8 +11,8 @@ internal sealed class RepeatedWork(KubernetesApi api, CancellationToken cancella
     public const string Rule =
         "Jobs, CronJobs and the hooks of charts may repeat the work that they have done since the backup.";
 
-    private const string Jobs = "/apis/batch/v1/jobs";
-    private const string CronJobs = "/apis/batch/v1/cronjobs";
+    private static readonly ApiPath Jobs = ApiPath.List<V1Job>();
+    private static readonly ApiPath CronJobs = ApiPath.List<V1CronJob>();
     private const int MostNamed = 20;
 
     private readonly List<string> _warnings = [];

@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
@@ -15,7 +16,7 @@ namespace Masterplan.Activities.Backups;
     DisplayName = "Return moved volumes")]
 public sealed class ReturnVolumes : CloudActivity, IPreviewed
 {
-    private const string Attachments = "/apis/storage.k8s.io/v1/volumeattachments";
+    private static readonly ApiPath Attachments = ApiPath.List<V1VolumeAttachment>();
 
     private protected override async Task<CloudStep> NextAsync(ClusterScope scope)
     {
@@ -95,7 +96,7 @@ public sealed class ReturnVolumes : CloudActivity, IPreviewed
         foreach (var attachment in attachments.Where(IsReportedAttached))
         {
             var change = Change.Of(Verbs.Return, Subjects.Volume, volume.Name, NodeNameOf(attachment));
-            var path = $"{Attachments}/{attachment["metadata"]!["name"]}/status";
+            var path = Attachments.Below($"{attachment["metadata"]!["name"]}").Below("status");
             var patch = new JsonObject { ["status"] = new JsonObject { ["attached"] = false } };
             await scope.ChangeAsync([change], () => api.PatchAsync(path, patch, scope.CancellationToken));
         }

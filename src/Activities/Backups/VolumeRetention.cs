@@ -45,6 +45,6 @@ internal static class VolumeRetention
         var name = volume.String("metadata.name");
         return scope.ChangeAsync(
             [Change.Of(verb, Subjects.Retention, name)],
-            () => api.PatchAsync($"{BoundClaim.Volumes}/{name}", patch, scope.CancellationToken));
+            () => api.PatchAsync(BoundClaim.Volumes.Below(name), patch, scope.CancellationToken));
     }
 }

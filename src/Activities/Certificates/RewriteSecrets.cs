@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Workflows.Scopes;
@@ -24,12 +25,12 @@ public sealed class RewriteSecrets : ClusterActivity, IPreviewed
         var next = "";
         do
         {
-            var pagePath = $"/api/v1/secrets?limit={PageSize}&continue={Uri.EscapeDataString(next)}";
+            var pagePath = ApiPath.List<V1Secret>().With("limit", PageSize).With("continue", next);
             var page = await api.GetAsync(pagePath, scope.CancellationToken);
             var secrets = page?["items"] as JsonArray ?? [];
             var paths = secrets
                 .Select(secret => secret!["metadata"]!)
-                .Select(metadata => $"/api/v1/namespaces/{metadata["namespace"]}/secrets/{metadata["name"]}")
+                .Select(metadata => ApiPath.Of<V1Secret>($"{metadata["namespace"]}", $"{metadata["name"]}"))
                 .ToList();
 
             var changes = paths.Select(path => Change.Of(Verbs.Encrypt, Subjects.ApiPath, path, cause: cause));
@@ -42,7 +43,7 @@ public sealed class RewriteSecrets : ClusterActivity, IPreviewed
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
-    private static Task RewriteAllAsync(KubernetesApi api, List<string> paths, CancellationToken cancellationToken)
+    private static Task RewriteAllAsync(KubernetesApi api, List<ApiPath> paths, CancellationToken cancellationToken)
     {
         var options = new ParallelOptions { MaxDegreeOfParallelism = 16, CancellationToken = cancellationToken };
         return Parallel.ForEachAsync(paths, options, (path, token) => RewriteAsync(api, path, token));

@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.AddOns;
@@ -9,7 +10,7 @@ namespace Masterplan.Activities.Health;
 /// <summary>An object of an add-on, or a role binding of a component, that somebody has changed.</summary>
 internal sealed record ChangedObject(string Owner, string Path, string Title)
 {
-    private const string Bindings = "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings";
+    private static readonly ApiPath Bindings = ApiPath.List<V1ClusterRoleBinding>();
 
     /// <summary>
     /// By component. API servers create these roles and their bindings only when they start.
@@ -31,7 +32,7 @@ internal sealed record ChangedObject(string Owner, string Path, string Title)
         {
             foreach (var desired in addOn.Render(scope.Plan).Where(item => MustExist(scope.Plan, item)))
             {
-                var live = await api.GetAsync(ObjectPath.Of(desired), scope.CancellationToken);
+                var live = await api.GetAsync(ApiPath.Of(desired), scope.CancellationToken);
                 if (Compare(addOn.Name, desired, live) is { } change)
                     changed.Add(change);
             }
@@ -39,7 +40,7 @@ internal sealed record ChangedObject(string Owner, string Path, string Title)
 
         foreach (var (component, role) in BuiltInRoles)
         {
-            var path = $"{Bindings}/{role}";
+            var path = Bindings.Below(role);
             if (await api.GetAsync(path, scope.CancellationToken) is null)
                 changed.Add(new(component, path, $"ClusterRoleBinding {role}"));
         }
@@ -53,7 +54,7 @@ internal sealed record ChangedObject(string Owner, string Path, string Title)
     /// </summary>
     public static ChangedObject? Compare(string addOn, JsonObject desired, JsonObject? live)
     {
-        var change = new ChangedObject(addOn, ObjectPath.Of(desired), ManifestText.Title(desired));
+        var change = new ChangedObject(addOn, ApiPath.Of(desired), ManifestText.Title(desired));
 
         // AddOnRule reports a workload that is missing or scaled down.
         if (live is null)

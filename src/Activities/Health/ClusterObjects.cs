@@ -20,7 +20,7 @@ internal static class ClusterObjects
     public static async Task<IReadOnlyList<string>> UnreadyStaticPodsAsync(ClusterScope scope, KubernetesApi api)
     {
         var unready = new List<string>();
-        await foreach (var pod in api.PagesAsync("/api/v1/namespaces/kube-system/pods", scope.CancellationToken))
+        await foreach (var pod in api.PagesAsync(ApiPath.List<V1Pod>("kube-system"), scope.CancellationToken))
         {
             var isStatic = pod["metadata"]!["annotations"]?["kubernetes.io/config.mirror"] is not null;
             if (isStatic && !IsReady(pod))
@@ -35,7 +35,7 @@ internal static class ClusterObjects
         var workloads = new List<WorkloadPods>();
         foreach (var kind in WorkloadPods.Kinds)
         {
-            var path = $"/apis/apps/v1/{kind.ToLowerInvariant()}s";
+            var path = ApiPath.List("apps/v1", ApiPath.PluralOf(kind));
             await foreach (var workload in api.PagesAsync(path, scope.CancellationToken))
             {
                 var pods = WorkloadPods.Of(kind, workload);
@@ -70,14 +70,14 @@ internal static class ClusterObjects
         if (!scope.Plan.Spec.AddOns.Volumes)
             return [];
 
-        const string Drivers = "/api/v1/namespaces/kube-system/pods?labelSelector=app%3Dexoscale-csi-node";
+        var drivers = ApiPath.List<V1Pod>("kube-system").WithLabels("app=exoscale-csi-node");
         var settled = scope.Clock.GetUnshiftedNow().AddMinutes(-2);
         var running =
-            from pod in await api.ItemsAsync(Drivers, scope.CancellationToken)
+            from pod in await api.ItemsAsync(drivers, scope.CancellationToken)
             where IsReady(pod) && (DateTimeOffset?)ConditionOf(pod, "Ready")!["lastTransitionTime"] < settled
             select pod.String("spec.nodeName");
         var registered =
-            from node in await api.ItemsAsync("/apis/storage.k8s.io/v1/csinodes", scope.CancellationToken)
+            from node in await api.ItemsAsync(ApiPath.List<V1CSINode>(), scope.CancellationToken)
             where node.Strings("spec.drivers.name").Contains(AddOnManifests.VolumeDriver)
             select NameOf(node);
         return [.. running.Except(registered)];
@@ -86,7 +86,7 @@ internal static class ClusterObjects
     private static async Task<IReadOnlyList<UnreadyPod>> UnreadyPodsAsync(
         ClusterScope scope, KubernetesApi api, JsonObject workload)
     {
-        var pods = await api.ItemsAsync(KubernetesApi.PodsPath(workload), scope.CancellationToken);
+        var pods = await api.ItemsAsync(ApiPath.PodsOf(workload), scope.CancellationToken);
         var now = scope.Clock.GetUnshiftedNow();
         return
         [

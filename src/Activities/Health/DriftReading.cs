@@ -11,8 +11,7 @@ namespace Masterplan.Activities.Health;
 /// <summary>How the cloud, the add-ons and the nodes differ from what Masterplan has made, and the mistakes in users' objects.</summary>
 internal sealed record DriftReading
 {
-    private const string Slices = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices"
-        + "?labelSelector=kubernetes.io/service-name%3Dkubernetes";
+    private static readonly ApiPath Slices = ApiPath.List<V1EndpointSlice>("default").WithLabels("kubernetes.io/service-name=kubernetes");
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
@@ -100,7 +99,7 @@ internal sealed record DriftReading
         .. from addOn in AddOn.All
            where addOn.IsWanted(plan.Spec)
            from item in addOn.Render(plan)
-           select new OwnedItem(addOn.Name, ObjectPath.Of(item)),
+           select new OwnedItem(addOn.Name, ApiPath.Of(item)),
     ];
 
     private static async Task<Observed<IReadOnlyList<ObjectReport>>> ReadReportsAsync(

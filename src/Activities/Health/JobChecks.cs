@@ -26,8 +26,8 @@ internal sealed class JobChecks(ClusterScope scope, KubernetesApi? api, string l
     /// <summary>Deletes the Jobs of a workflow instance. Deleting a Job in the background deletes its pods too.</summary>
     public static async Task DeleteAsync(KubernetesApi api, string instance, CancellationToken cancellationToken)
     {
-        var selector = Uri.EscapeDataString($"{InstanceLabel}={LabelOf(instance)}");
-        foreach (var job in await api.ItemsAsync($"/apis/batch/v1/jobs?labelSelector={selector}", cancellationToken))
+        var selector = $"{InstanceLabel}={LabelOf(instance)}";
+        foreach (var job in await api.ItemsAsync(ApiPath.List<V1Job>().WithLabels(selector), cancellationToken))
             await DeleteAsync(api, $"{job["metadata"]!["namespace"]}", $"{job["metadata"]!["name"]}", cancellationToken);
     }
 
@@ -87,7 +87,7 @@ internal sealed class JobChecks(ClusterScope scope, KubernetesApi? api, string l
     }
 
     private static Task<bool> DeleteAsync(KubernetesApi api, string space, string name, CancellationToken cancellationToken) =>
-        api.DeleteAsync($"/apis/batch/v1/namespaces/{space}/jobs/{name}?propagationPolicy=Background", cancellationToken);
+        api.DeleteInBackgroundAsync(ApiPath.Of<V1Job>(space, name), cancellationToken);
 
     private static string LabelOf(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..10];
 
@@ -120,7 +120,7 @@ internal sealed class JobChecks(ClusterScope scope, KubernetesApi? api, string l
             return (true, CheckVerdict.NoData(check, "no API server is ready"));
         try
         {
-            var path = $"/apis/batch/v1/namespaces/{check.Namespace}/jobs/{NameOf(check)}";
+            var path = ApiPath.Of<V1Job>(check.Namespace, NameOf(check));
             var job = await api.GetAsync(path, scope.CancellationToken);
             if (Has(job, "Complete"))
                 return (true, null);
@@ -143,7 +143,7 @@ internal sealed class JobChecks(ClusterScope scope, KubernetesApi? api, string l
 
     private async Task<V1ContainerState?> FindStateAsync(KubernetesApi server, JobCheckSpec check)
     {
-        var path = $"/api/v1/namespaces/{check.Namespace}/pods?labelSelector=job-name%3D{NameOf(check)}";
+        var path = ApiPath.List<V1Pod>(check.Namespace).WithLabels($"job-name={NameOf(check)}");
         var pods = await server.PodsAtAsync(path, scope.CancellationToken);
 
         // A container may exit with 0 when its pod is deleted, although it has not passed.

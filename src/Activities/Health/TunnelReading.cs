@@ -1,4 +1,3 @@
-using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Nodes.WireGuard;
 using Masterplan.Activities.Workflows.Scopes;
 

@@ -54,7 +54,7 @@ internal static class InstanceLinks
         foreach (var (name, providerId) in providerIds)
             if (Missing(nodes[name], scope.Plan.TopologyLabels, providerId) is { Count: > 0 } patch)
                 await scope.ChangeAsync([Change.Of(Verbs.Link, Subjects.Node, name)],
-                    () => api.PatchAsync($"/api/v1/nodes/{name}", patch, scope.CancellationToken));
+                    () => api.PatchAsync(ApiPath.Of<V1Node>(name), patch, scope.CancellationToken));
     }
 
     // A provider id never changes, so a node with a new instance must register again. Its name is stored first, to survive an interruption.
@@ -101,7 +101,7 @@ internal static class InstanceLinks
     {
         foreach (var name in deleted)
         {
-            var exists = await api.GetAsync($"/apis/storage.k8s.io/v1/csinodes/{name}", scope.CancellationToken) is not null;
+            var exists = await api.GetAsync(ApiPath.Of<V1CSINode>(name), scope.CancellationToken) is not null;
             if (exists && SinceDeletion(scope).Measure() < PatienceOfCollection)
                 return Progress.NotYet($"The old CSINode of '{name}' is being deleted");
         }

@@ -8,7 +8,8 @@ using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Kubernetes;
 
-internal sealed class KubernetesApi(string server, HttpClient http) : IDisposable
+/// <summary>The gateway for objects as JSON: arbitrary kinds, apply, tables and paging.</summary>
+internal sealed partial class KubernetesApi(string server, HttpClient http) : IDisposable
 {
     public const string FieldManager = "masterplan";
 
@@ -38,51 +39,21 @@ internal sealed class KubernetesApi(string server, HttpClient http) : IDisposabl
         }
     }
 
-    public async Task<IReadOnlyList<V1Node>> NodesAsync(CancellationToken cancellationToken = default) =>
-        [.. (await ReadAsync<V1NodeList>("/api/v1/nodes", cancellationToken)).Items];
-
     /// <summary>Asks for the table that kubectl prints, which has about 200 bytes a node instead of 10,000.</summary>
     internal async Task<HashSet<string>> ReadyNodeNamesAsync(CancellationToken cancellationToken)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, "/api/v1/nodes?includeObject=None");
+        using var request = new HttpRequestMessage(HttpMethod.Get, ApiPath.List<V1Node>().With("includeObject", "None"));
         request.Headers.TryAddWithoutValidation("Accept", "application/json;as=Table;v=v1;g=meta.k8s.io");
         using var response = await http.SendAsync(request, cancellationToken);
         var rows = (await BodyAsync(response, "Listing nodes", cancellationToken))["rows"] as JsonArray ?? [];
         return [.. from row in rows let cells = row!["cells"]! where $"{cells[1]}".Split(',')[0] == "Ready" select $"{cells[0]}"];
     }
 
-    /// <summary>Does not wait for the kubelet. False if the pod is gone, or a successor has its name.</summary>
-    internal async Task<bool> ForceDeleteAsync(V1Pod pod, CancellationToken cancellationToken)
-    {
-        var options = new JsonObject { ["gracePeriodSeconds"] = 0, ["preconditions"] = new JsonObject { ["uid"] = pod.Uid() } };
-        using var request = new HttpRequestMessage(HttpMethod.Delete, $"/api/v1/namespaces/{pod.Namespace()}/pods/{pod.Name()}");
-        request.Content = Content(options, "application/json");
-        using var response = await http.SendAsync(request, cancellationToken);
-        if (response.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.Conflict)
-            return false;
-        await BodyAsync(response, $"Deleting pod '{pod.Namespace()}/{pod.Name()}'", cancellationToken);
-        return true;
-    }
-
-    public async Task<V1Node?> NodeAsync(string name, CancellationToken cancellationToken = default) =>
-        await GetAsync($"/api/v1/nodes/{name}", cancellationToken) is { } json
-            ? KubernetesJson.Deserialize<V1Node>(json.ToJsonString()) : null;
-
-    /// <summary>An empty name would select all pods that wait for a node.</summary>
-    public async Task<IReadOnlyList<V1Pod>> PodsOnAsync(string node, CancellationToken cancellationToken = default) =>
-        string.IsNullOrWhiteSpace(node) ? [] : await PodsAtAsync($"/api/v1/pods?fieldSelector=spec.nodeName%3D{node}", cancellationToken);
-
     internal async Task<IReadOnlyList<V1Pod>> PodsOfAsync(JsonObject deployment, CancellationToken cancellationToken) =>
-        [.. (await ReadAsync<V1PodList>(PodsPath(deployment), cancellationToken)).Items];
+        await PodsAtAsync(ApiPath.PodsOf(deployment), cancellationToken);
 
     internal async Task<IReadOnlyList<V1Pod>> PodsAtAsync(string path, CancellationToken cancellationToken) =>
         [.. (await ReadAsync<V1PodList>(path, cancellationToken)).Items];
-
-    internal static string PodsPath(JsonObject deployment)
-    {
-        var labels = deployment["spec"]!["selector"]!["matchLabels"]!.AsObject().Select(label => $"{label.Key}%3D{label.Value}");
-        return $"/api/v1/namespaces/{deployment["metadata"]!["namespace"]}/pods?labelSelector={string.Join(',', labels)}";
-    }
 
     public async Task<JsonObject?> GetAsync(string path, CancellationToken cancellationToken = default)
     {
@@ -172,7 +143,7 @@ internal sealed class KubernetesApi(string server, HttpClient http) : IDisposabl
 
     /// <summary>Asks a Service through the API server's proxy. The caller reads the answer, whatever its status.</summary>
     internal Task<HttpResponseMessage> AskServiceAsync(string space, string name, Uri url, CancellationToken cancellationToken) =>
-        http.GetAsync($"/api/v1/namespaces/{space}/services/{url.Scheme}:{name}:{url.Port}/proxy{url.PathAndQuery}",
+        http.GetAsync(ApiPath.Of<V1Service>(space, $"{url.Scheme}:{name}:{url.Port}").Below("proxy") + url.PathAndQuery,
             HttpCompletionOption.ResponseHeadersRead, cancellationToken);
 
     public async Task<string> MetricsAsync(CancellationToken cancellationToken = default)
@@ -290,29 +261,15 @@ internal sealed class KubernetesApi(string server, HttpClient http) : IDisposabl
         return true;
     }
 
-    /// <summary>Returns the refusal of a PodDisruptionBudget; null if the pod was evicted or is gone.</summary>
-    public async Task<string?> EvictAsync(V1Pod pod, bool dryRun, CancellationToken cancellationToken = default)
-    {
-        var eviction = new JsonObject
-        {
-            ["apiVersion"] = "policy/v1",
-            ["kind"] = "Eviction",
-            ["metadata"] = new JsonObject { ["name"] = pod.Name(), ["namespace"] = pod.Namespace() },
-        };
-        if (dryRun)
-            eviction["deleteOptions"] = new JsonObject { ["dryRun"] = new JsonArray("All") };
-        using var content = Content(eviction, "application/json");
-        using var response = await http.PostAsync(
-            $"/api/v1/namespaces/{pod.Namespace()}/pods/{pod.Name()}/eviction{(dryRun ? "?dryRun=All" : "")}", content, cancellationToken);
-        if (response.StatusCode == HttpStatusCode.NotFound)
-            return null;
-        if (response.StatusCode == HttpStatusCode.TooManyRequests)
-            return Message(await response.Content.ReadAsStringAsync(cancellationToken));
-        await BodyAsync(response, $"Evicting pod '{pod.Namespace()}/{pod.Name()}'", cancellationToken);
-        return null;
-    }
+    /// <summary>Does not wait for the object's dependents, but deletes them too.</summary>
+    public Task<bool> DeleteInBackgroundAsync(string path, CancellationToken cancellationToken) =>
+        DeleteAsync($"{path}?propagationPolicy=Background", cancellationToken);
 
-    public void Dispose() => http.Dispose();
+    public void Dispose()
+    {
+        _client?.Dispose();
+        http.Dispose();
+    }
 
     /// <summary>
     /// A cancel waits briefly for the answer. An abandoned cordon or surge pod could take effect after the run's cleanup.
@@ -382,18 +339,4 @@ internal sealed class KubernetesApi(string server, HttpClient http) : IDisposabl
             return body;
         }
     }
-}
-
-internal sealed class KubernetesException(string message, bool isTransient, Exception? inner = null)
-    : MasterplanException(message, isTransient, inner, exitCode: 7)
-{
-    /// <summary>The API server's own refusal.</summary>
-    internal (HttpStatusCode Status, string Text)? Answer { get; init; }
-
-    /// <summary>A busy server asks its clients to come back later.</summary>
-    internal override bool IsAnswer => Answer is { Status: not HttpStatusCode.TooManyRequests };
-
-    internal bool IsInvalidObject => Answer?.Status == HttpStatusCode.UnprocessableEntity;
-
-    private protected override Cause UsualCause => new Cause.ApiRefuses();
 }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using k8s.Models;
 using Masterplan.Activities.Certificates.Keys;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
@@ -126,7 +127,7 @@ internal static class ClusterScopeExtensions
             return;
 
         await scope.ChangeAsync([Change.Of(Verbs.Delete, Subjects.Node, name)],
-            () => api.DeleteAsync($"/api/v1/nodes/{Uri.EscapeDataString(name)}", token), isMade => isMade);
+            () => api.DeleteAsync(ApiPath.Of<V1Node>(name), token), isMade => isMade);
     }
 
     public static async Task<KubernetesApi?> FindApiServerAsync(this ClusterScope scope)

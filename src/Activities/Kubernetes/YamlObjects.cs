@@ -1,6 +1,4 @@
 using Masterplan.Activities.Clusters.Specs;
-using YamlDotNet.Core;
-using YamlDotNet.RepresentationModel;
 
 namespace Masterplan.Activities.Kubernetes;
 
@@ -12,25 +10,6 @@ internal static class YamlObjects
         var documents = new KubernetesYaml(yaml, allowsDuplicateKeys: false, AliasBudget.OfFile()).Documents();
         return [.. documents.Select(document => document.Root).OfType<JsonObject>()];
     }
-}
-
-internal static class ObjectPath
-{
-    public static string Of(JsonObject manifest)
-    {
-        var (version, metadata) = ($"{manifest["apiVersion"]}", manifest["metadata"]!);
-        var space = metadata["namespace"] is { } name ? $"namespaces/{name}/" : "";
-        return $"/{(version.Contains('/') ? "apis"
-            : "api")}/{version}/{space}{Plural($"{manifest["kind"]}".ToLowerInvariant())}/{metadata["name"]}";
-    }
-
-    /// <summary>Kubernetes forms them by the same rule (apimachinery, UnsafeGuessKindToResource). CRDs choose theirs.</summary>
-    private static string Plural(string kind) => kind[^1] switch
-    {
-        's' => $"{kind}es",
-        'y' when kind != "gateway" => $"{kind[..^1]}ies",
-        _ => $"{kind}s",
-    };
 }
 
 /// <summary>Fields that only the live object has belong to the server or to others.</summary>

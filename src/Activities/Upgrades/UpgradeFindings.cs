@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using k8s.Models;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Admission;
 
@@ -61,7 +62,7 @@ internal static class UpgradeFindings
 
     private static async Task<IEnumerable<string>> BudgetsAsync(
         KubernetesApi api, HashSet<string> solved, CancellationToken cancellationToken) =>
-        from budget in await api.ItemsAsync("/apis/policy/v1/poddisruptionbudgets", cancellationToken)
+        from budget in await api.ItemsAsync(ApiPath.List<V1PodDisruptionBudget>(), cancellationToken)
         where !solved.Contains($"{budget["metadata"]!["namespace"]}/{budget["metadata"]!["name"]}")
         let status = budget["status"]
         let expected = (int?)status?["expectedPods"] ?? 0

@@ -5,7 +5,6 @@ using Masterplan.Activities.Etcd.Backups;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Workloads;
-using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Drains;
 using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Activities.Workflows.Steps;

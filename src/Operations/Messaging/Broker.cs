@@ -1,5 +1,4 @@
 using System.Security.Authentication;
-using System.Text.Json.Serialization;
 using System.Threading.Channels;
 using MassTransit;
 using Masterplan.Operations.Setup;

@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Certificates.Keys;
 using Masterplan.Activities.Clusters.Plans;
 using Masterplan.Activities.Clusters.Records;
@@ -167,7 +168,7 @@ internal sealed class BootstrapPreviews(
         if (await kubernetes.FindReadyAsync(plan, held, cancellationToken) is not { } api)
             return ["unknown, as no API server answers"];
 
-        var found = await api.GetAsync("/apis/networking.k8s.io/v1/networkpolicies", cancellationToken);
+        var found = await api.GetAsync(ApiPath.List<V1NetworkPolicy>(), cancellationToken);
         var policies = found?["items"] as JsonArray ?? [];
         var names =
             from policy in policies

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Activities.Http;

@@ -1,3 +1,5 @@
+using k8s.Models;
+using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Applications;
 using Masterplan.Activities.Workflows.Steps;
 
@@ -83,14 +85,15 @@ internal sealed class CopyReader(CopyApi api, Reading reading, ReadingDepth dept
             return Task.CompletedTask;
         });
 
-        var lists = await api.SendAsync([new("/apis"), new("/apis/apiregistration.k8s.io/v1/apiservices")]).ToListAsync();
+        var lists = await api.SendAsync([new(ApiPath.Groups), new(ApiPath.List<V1APIService>())]).ToListAsync();
         lists.ForEach(Require);
         var aggregated = Items(lists[1].Body["items"]).Select(service => service["spec"]!).Where(spec => spec["service"] is not null)
             .Select(spec => $"{spec["group"]}/{spec["version"]}");
         var versions = Items(lists[0].Body["groups"]).SelectMany(group => Items(group["versions"]))
             .Select(version => $"{version["groupVersion"]}").Except(aggregated).Except(custom.Select(resource => resource.ApiVersion));
         var builtIn = new List<ApiResource>();
-        await foreach (var answer in api.SendAsync([new("/api/v1"), .. versions.Select(version => new CopyRequest($"/apis/{version}"))]))
+        var discoveries = versions.Prepend("v1").Select(version => new CopyRequest(ApiPath.OfVersion(version)));
+        await foreach (var answer in api.SendAsync([.. discoveries]))
         {
             Require(answer);
             builtIn.AddRange(OfDiscovery(answer.Body));
@@ -149,7 +152,7 @@ internal sealed class CopyReader(CopyApi api, Reading reading, ReadingDepth dept
         {
             var weight = api.WeightOf(counts[resource]);
             var limit = Math.Clamp((namesOnly ? api.PageBytesOfNames : CopyApi.PageBytes) / weight, 1, LargestPage);
-            var path = $"{resource.PathIn(null)}?limit={limit}&continue={Uri.EscapeDataString(token)}";
+            var path = resource.PathIn(null).With("limit", limit).With("continue", token);
             return namesOnly ? new(path, Accept: MetadataOfList) : new(path, Weight: weight * Math.Min(limit, counts[resource]));
         }
     }

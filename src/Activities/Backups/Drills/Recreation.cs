@@ -18,7 +18,7 @@ internal static class Recreation
             metadata.Remove(name);
         if (item["spec"] is JsonObject spec)
             RemoveAssigned(resource.Name, spec);
-        return new($"{resource.PathIn((string?)metadata["namespace"])}?dryRun=All", item.ToJsonString(Deep));
+        return new(resource.PathIn((string?)metadata["namespace"]).With("dryRun", "All"), item.ToJsonString(Deep));
     }
 
     /// <summary>The pod that a workload's controller would create. Null for other objects.</summary>

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Kubernetes;
+
 namespace Masterplan.Activities.Backups.Drills;
 
 /// <summary>A kind of object in the version in which it is read.</summary>
@@ -21,16 +23,12 @@ internal sealed record ApiResource(string Group, string Version, string Plural, 
     /// <summary>They describe a moment, and their owners write them again.</summary>
     public bool IsFleeting => Name is "events" or "leases.coordination.k8s.io";
 
-    public string PathIn(string? space)
-    {
-        var root = Group.Length == 0 ? $"/api/{Version}" : $"/apis/{ApiVersion}";
-        return IsNamespaced && space is { Length: > 0 } ? $"{root}/namespaces/{space}/{Plural}" : $"{root}/{Plural}";
-    }
+    public ApiPath PathIn(string? space) => ApiPath.List(ApiVersion, Plural).InOrAll(IsNamespaced ? space : null);
 
     /// <summary>The id is NAMESPACE/NAME, or NAME.</summary>
-    public string PathOf(string id) => id.Split('/', 2) is [var space, var name] && IsNamespaced
-        ? $"{PathIn(space)}/{Uri.EscapeDataString(name)}"
-        : $"{PathIn(null)}/{Uri.EscapeDataString(id)}";
+    public ApiPath PathOf(string id) => id.Split('/', 2) is [var space, var name] && IsNamespaced
+        ? PathIn(space).Below(name)
+        : PathIn(null).Below(id);
 
     public string IdOf(JsonObject item) =>
         IsNamespaced ? $"{item["metadata"]!["namespace"]}/{item["metadata"]!["name"]}" : $"{item["metadata"]!["name"]}";

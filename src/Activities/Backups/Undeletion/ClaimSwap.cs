@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Workflows.Scopes;
@@ -50,7 +51,7 @@ internal sealed record ClaimSwap(SavedObject Claim, List<JsonObject> Pods, strin
 
     public static async Task<ClaimSwap> ReadAsync(ClusterScope scope, KubernetesApi api, SavedObject live)
     {
-        var pods = await api.PagesAsync($"/api/v1/namespaces/{live.Namespace}/pods", scope.CancellationToken)
+        var pods = await api.PagesAsync(ApiPath.List<V1Pod>(live.Namespace), scope.CancellationToken)
             .Where(pod => pod.Field("spec.nodeName") is not null && BoundClaim.UsedBy(pod).Contains(live.Name))
             .ToListAsync(scope.CancellationToken);
         return new(live, pods, RestoredVolume.NameFor(scope, live));
@@ -59,7 +60,7 @@ internal sealed record ClaimSwap(SavedObject Claim, List<JsonObject> Pods, strin
     public async Task DeleteAsync(ClusterScope scope, KubernetesApi api)
     {
         var (id, token) = ($"{Claim.Namespace}/{Claim.Name}", scope.CancellationToken);
-        var path = $"{BoundClaim.Volumes}/{Volume}";
+        var path = BoundClaim.Volumes.Below(Volume);
         var volume = await api.GetAsync(path, token);
         if (volume is not null && SuccessorOf(volume) != Successor)
         {
@@ -85,7 +86,7 @@ internal sealed record ClaimSwap(SavedObject Claim, List<JsonObject> Pods, strin
             var name = item.String("metadata.name");
             await scope.ChangeAsync(
                 [Change.Of(Verbs.Delete, kind, $"{Claim.Namespace}/{name}")],
-                () => api.DeleteAsync($"/api/v1/namespaces/{Claim.Namespace}/{plural}/{name}", token));
+                () => api.DeleteAsync(ApiPath.List("v1", plural).In(Claim.Namespace).Below(name), token));
         }
     }
 }

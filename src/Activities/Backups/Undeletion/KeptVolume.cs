@@ -18,7 +18,7 @@ internal sealed record KeptVolume(string Name, string Claim, long Gib, decimal C
         if (!scope.Plan.Spec.AddOns.Volumes)
             return [];
 
-        var volumes = await api.ItemsAsync($"/api/v1/{SavedObject.Volumes}", scope.CancellationToken);
+        var volumes = await api.ItemsAsync(BoundClaim.Volumes, scope.CancellationToken);
         var released = volumes.Where(IsKept).ToList();
         if (released.Count == 0 || scope.FindService<IClouds>() is null)
             return [];

@@ -57,7 +57,7 @@ internal sealed class ObjectWriter(ClusterScope scope, KubernetesApi api)
         var patch = new JsonObject { ["spec"] = new JsonObject { ["claimRef"] = holder } };
         return scope.ChangeAsync(
             [Change.Of(Verbs.Reserve, Subjects.Volume, fate.Volume!, cause: $"{fate.Claim}")],
-            () => api.PatchAsync($"/api/v1/{SavedObject.Volumes}/{fate.Volume}", patch, scope.CancellationToken));
+            () => api.PatchAsync(BoundClaim.Volumes.Below(fate.Volume!), patch, scope.CancellationToken));
     }
 
     /// <summary>The run's changes name the objects that it has created, also in earlier attempts.</summary>
@@ -94,7 +94,7 @@ internal sealed class ObjectWriter(ClusterScope scope, KubernetesApi api)
     public async Task RequestWholeVolumeAsync(SavedObject claim)
     {
         var token = scope.CancellationToken;
-        var volume = await api.GetAsync($"{BoundClaim.Volumes}/{ClaimFate.VolumeOf(claim.Content)}", token);
+        var volume = await api.GetAsync(BoundClaim.Volumes.Below(ClaimFate.VolumeOf(claim.Content)), token);
         var size = volume.String("spec.capacity.storage");
         if (volume is null || size == claim.Content.String("spec.resources.requests.storage"))
             return;

@@ -92,7 +92,7 @@ internal sealed class RestoredVolume(
     private async Task ReserveAsync(KubernetesApi api, Guid id)
     {
         var token = scope.CancellationToken;
-        if (await api.GetAsync($"{BoundClaim.Volumes}/{Name}", token) is not null)
+        if (await api.GetAsync(BoundClaim.Volumes.Below(Name), token) is not null)
             return;
 
         var volumes = await api.ItemsAsync(BoundClaim.Volumes, token);
@@ -104,7 +104,7 @@ internal sealed class RestoredVolume(
                 // With a false uid, it can no longer take the claim.
                 var patch = ClaimSwap.Retirement(Name);
                 patch["spec"]!["claimRef"] = new JsonObject { ["uid"] = $"{Guid.Empty}" };
-                await api.PatchAsync($"{BoundClaim.Volumes}/{rival.String("metadata.name")}", patch, token);
+                await api.PatchAsync(BoundClaim.Volumes.Below(rival.String("metadata.name")), patch, token);
             }
 
             await api.CreateAsync(ObjectWriter.Manager, BoundClaim.Volumes, PersistentVolume(id), token);

@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Backups.Drills;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Applications;
@@ -38,7 +39,7 @@ internal sealed class SavedRelease(string name, List<SavedObject> revisions)
     /// <summary>Whether the cluster has a revision that the backup does not know.</summary>
     public async Task<bool> HasChangedAsync(KubernetesApi api, CancellationToken cancellationToken)
     {
-        var path = $"/api/v1/namespaces/{_namespace}/secrets?labelSelector=owner%3Dhelm,name%3D{name}";
+        var path = ApiPath.List<V1Secret>(_namespace).WithLabels($"owner=helm,name={name}");
         var live = await api.ItemsAsync(path, cancellationToken);
         return live.Any(secret =>
             !revisions.Exists(one => JsonNode.DeepEquals(one.Content["data"], secret["data"])));

@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Certificates.Keys;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
@@ -13,7 +14,7 @@ namespace Masterplan.Activities.Certificates.Rotation;
 public sealed class DropOldTrust : ClusterActivity, IPreviewed
 {
     /// <summary>API servers add their authorities to it, and remove only expired ones.</summary>
-    private const string ConfigMap = "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication";
+    private static readonly ApiPath ConfigMap = ApiPath.Of<V1ConfigMap>("kube-system", "extension-apiserver-authentication");
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
@@ -40,7 +41,7 @@ public sealed class DropOldTrust : ClusterActivity, IPreviewed
         {
             await scope.ChangeAsync(
                 [Change.Of(Verbs.Replace, Subjects.Token, $"{space}/{name}")],
-                () => api.PatchAsync($"/api/v1/namespaces/{space}/secrets/{name}", patch, scope.CancellationToken));
+                () => api.PatchAsync(ApiPath.Of<V1Secret>(space, name), patch, scope.CancellationToken));
         }
     }
 

@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Admission;
@@ -81,7 +82,7 @@ internal sealed class OldCredentials(ClusterScope scope, KeyRotation? rotation)
         var callers = uses.Select(use => use.Pod).ToHashSet();
         var trustedAt = rotation?.Began.GetValueOrDefault(RotationStage.Issue, DateTimeOffset.MaxValue) ?? DateTimeOffset.MaxValue;
         var restarted = rotation is null ? RestartAddOns.ManifestsOf(scope.Plan).Select(workload => workload.Manifest).ToList() : [];
-        await foreach (var pod in api.PagesAsync("/api/v1/pods", scope.CancellationToken))
+        await foreach (var pod in api.PagesAsync(ApiPath.List<V1Pod>(), scope.CancellationToken))
         {
             var metadata = pod["metadata"]!;
             var isRunning = (string?)pod["status"]?["phase"] == "Running" && metadata["deletionTimestamp"] is null;

@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Certificates.Keys;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
@@ -14,7 +15,7 @@ namespace Masterplan.Activities.Certificates.Rotation;
 public sealed class RestartAddOns : ClusterActivity, IPreviewed, IOnlyChanges
 {
     private const string Annotation = "masterplan/rotated-at";
-    private const string PublishedAuthority = "/api/v1/namespaces/kube-system/configmaps/kube-root-ca.crt";
+    private static readonly ApiPath PublishedAuthority = ApiPath.Of<V1ConfigMap>("kube-system", "kube-root-ca.crt");
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {

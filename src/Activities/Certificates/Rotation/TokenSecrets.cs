@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using k8s.Models;
 using Masterplan.Activities.Certificates.Keys;
 using Masterplan.Activities.Kubernetes;
 
@@ -12,7 +13,7 @@ internal static class TokenSecrets
     public static async Task<List<(string Namespace, string Name)>> OfOtherKeysAsync(
         KubernetesApi api, KeyPair? key, CancellationToken cancellationToken)
     {
-        var secrets = await api.ItemsAsync($"/api/v1/secrets?fieldSelector=type%3D{Type}", cancellationToken);
+        var secrets = await api.ItemsAsync(ApiPath.List<V1Secret>().WithFields($"type={Type}"), cancellationToken);
         return
         [
             .. from secret in secrets

@@ -62,6 +62,6 @@ public sealed class LabelNodes : ClusterActivity, IPreviewed, IOnlyChanges
                     CancellationToken = scope.CancellationToken,
                 },
                 async (change, token) => await api.PatchAsync(
-                    $"/api/v1/nodes/{change.Name}", change.Patch!, token)));
+                    ApiPath.Of<V1Node>(change.Name), change.Patch!, token)));
     }
 }

@@ -1,4 +1,3 @@
-using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Nodes.Reboots;

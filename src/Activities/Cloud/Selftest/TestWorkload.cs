@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using k8s.Models;
 using Masterplan.Activities.Backups;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Kubernetes;
@@ -11,8 +12,6 @@ namespace Masterplan.Activities.Cloud.Selftest;
 /// <summary>A Deployment of the self-test, with the other objects of its manifest.</summary>
 internal sealed partial class TestWorkload(ClusterScope scope, KubernetesApi api, string name)
 {
-    private const string Scope = $"namespaces/{SelftestSpec.Namespace}";
-
     public static async Task<TestWorkload> OpenAsync(ClusterScope scope, string name) =>
         new(scope, await scope.AnyApiServerAsync(), name);
 
@@ -30,7 +29,7 @@ internal sealed partial class TestWorkload(ClusterScope scope, KubernetesApi api
             .Replace("{{text}}", text, StringComparison.Ordinal);
         foreach (var item in YamlObjects.Parse(yaml))
         {
-            var path = ObjectPath.Of(item);
+            var path = ApiPath.Of(item);
             if (ObjectDrift.IsAsDesired(item, await api.GetAsync(path, scope.CancellationToken)))
                 continue;
 
@@ -43,9 +42,9 @@ internal sealed partial class TestWorkload(ClusterScope scope, KubernetesApi api
     public async Task<string> NodeAsync()
     {
         var token = scope.CancellationToken;
-        var deployment = await api.GetAsync($"/apis/apps/v1/{Scope}/deployments/{name}", token)
+        var deployment = await api.GetAsync(ApiPath.Of<V1Deployment>(SelftestSpec.Namespace, name), token)
             ?? throw new SelftestException($"The Deployment '{name}' is missing.");
-        var pods = await api.ItemsAsync($"/api/v1/{Scope}/pods?labelSelector=app%3D{name}", token);
+        var pods = await api.ItemsAsync(ApiPath.List<V1Pod>(SelftestSpec.Namespace).WithLabels($"app={name}"), token);
         var staying = pods.Where(pod => pod.Field("metadata.deletionTimestamp") is null).ToList();
         var obstacle = Rollouts.Obstacle("Deployment", deployment);
         if (obstacle is null && staying.Find(pod => pod.String("status.phase") == "Running") is { } running)

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using System.Text.Unicode;
 using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Clusters.Specs;

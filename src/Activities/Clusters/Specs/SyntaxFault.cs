@@ -21,8 +21,11 @@ internal sealed partial record SyntaxFault(int Line, int Column, string Cause)
         if (tab.Success && ofTab.Line <= end.Line + 1)
             return ofTab;
 
-        var beginning = start.Line < end.Line ? $" That part begins at line {start.Line}." : "";
-        return new((int)end.Line, (int)end.Column, exception.Message + beginning);
+        // At the end of the text, the parser counts one line too many.
+        if (start.Index >= yaml.Length)
+            return At(yaml, yaml.TrimEnd().Length, exception.Message);
+
+        return new((int)start.Line, (int)start.Column, exception.Message);
     }
 
     private static SyntaxFault At(string yaml, int index, string cause)

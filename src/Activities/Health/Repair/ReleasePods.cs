@@ -30,7 +30,7 @@ public sealed class ReleasePods : NodeActivity, IPreviewed, IOnlyChanges
             await OutOfService.AddAsync(scope, api, node);
         await DeletePodsAsync(scope, api, name);
 
-        var attachments = await api.ItemsAsync("/apis/storage.k8s.io/v1/volumeattachments", scope.CancellationToken);
+        var attachments = await api.ItemsAsync(ApiPath.List<V1VolumeAttachment>(), scope.CancellationToken);
         return attachments.Any(attachment => $"{attachment["spec"]?["nodeName"]}" == name)
             ? Progress.NotYet(new Cause.CloudRefuses(), $"The volumes of '{name}' are being detached")
             : Progress.Done;

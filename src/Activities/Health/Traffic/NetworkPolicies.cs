@@ -12,14 +12,14 @@ internal sealed class NetworkPolicies(IReadOnlyList<JsonObject> policies, IReadO
 
     public static async Task<NetworkPolicies> ReadAsync(ClusterScope scope, KubernetesApi api)
     {
-        var own = await ListAsync("networking.k8s.io/v1/networkpolicies");
+        var own = await ListAsync(ApiPath.List<V1NetworkPolicy>());
         if (scope.Plan.Spec.Network.IsFlannel())
             return new(own, []);
 
-        var namespaced = await ListAsync("cilium.io/v2/ciliumnetworkpolicies");
-        return new(own, [.. namespaced, .. await ListAsync("cilium.io/v2/ciliumclusterwidenetworkpolicies")]);
+        var namespaced = await ListAsync(ApiPath.List("cilium.io/v2", "ciliumnetworkpolicies"));
+        return new(own, [.. namespaced, .. await ListAsync(ApiPath.List("cilium.io/v2", "ciliumclusterwidenetworkpolicies"))]);
 
-        Task<IReadOnlyList<JsonObject>> ListAsync(string kind) => api.ItemsAsync($"/apis/{kind}", scope.CancellationToken);
+        Task<IReadOnlyList<JsonObject>> ListAsync(ApiPath kind) => api.ItemsAsync(kind, scope.CancellationToken);
     }
 
     public bool HasAny(string space) => _byNamespace.Contains(space) || ofCilium.Count > 0;

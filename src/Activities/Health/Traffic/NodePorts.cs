@@ -16,7 +16,7 @@ internal static class NodePorts
     public static async Task<List<TrafficTest>> PlanAsync(
         ClusterScope scope, KubernetesApi api, TrafficTargets targets, IReadOnlyList<V1Pod> pods)
     {
-        var services = await api.ItemsAsync("/api/v1/services?fieldSelector=spec.type!%3DClusterIP", scope.CancellationToken);
+        var services = await api.ItemsAsync(ApiPath.List<V1Service>().WithFields("spec.type!=ClusterIP"), scope.CancellationToken);
         var policies = await NetworkPolicies.ReadAsync(scope, api);
         var turn = Turn.Of(scope.Clock);
         var isOnEachAddress = !scope.Plan.Spec.Kubernetes.KubeProxy.Flags.ContainsKey("nodeport-addresses");

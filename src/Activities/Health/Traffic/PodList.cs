@@ -7,7 +7,7 @@ namespace Masterplan.Activities.Health.Traffic;
 /// <summary>Lists all pods that have not ended. It keeps only a few fields, so thousands of pods need little time and memory.</summary>
 internal static class PodList
 {
-    private const string Unfinished = "/api/v1/pods?fieldSelector=status.phase!%3DSucceeded,status.phase!%3DFailed";
+    private static readonly ApiPath Unfinished = ApiPath.List<V1Pod>().WithFields("status.phase!=Succeeded,status.phase!=Failed");
 
     public static async Task<IReadOnlyList<V1Pod>> ReadAsync(ClusterScope scope, KubernetesApi api) =>
         await api.ExtractAsync(Unfinished, Of, scope.CancellationToken);

@@ -12,8 +12,8 @@ namespace Masterplan.Activities.Health.Traffic;
 /// <summary>Shows whether new pods are admitted, and whether they start.</summary>
 internal static class ProbePods
 {
-    public const string Path = $"/api/v1/namespaces/{Namespace}/pods?labelSelector=app%3D{Id}";
-    public const string Pending = "/api/v1/pods?fieldSelector=status.phase%3DPending&limit=200";
+    public static readonly ApiPath Path = ApiPath.List<V1Pod>(Namespace).WithLabels($"app={Id}");
+    public static readonly ApiPath Pending = ApiPath.List<V1Pod>().WithFields("status.phase=Pending").With("limit", "200");
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(6);
     private static readonly TimeSpan StartTime = TimeSpan.FromMinutes(1);
@@ -31,7 +31,7 @@ internal static class ProbePods
             return null;
 
         var property = $"ProbePod:{node}";
-        var pods = await api.PodsAtAsync($"{Path}&fieldSelector=spec.nodeName%3D{node}", token);
+        var pods = await api.PodsAtAsync(Path.WithFields($"spec.nodeName={node}"), token);
         var pod = pods.MaxBy(one => one.CreationTimestamp());
         var old = scope.Context.GetProperty<string>(property);
         if (old is not null && pod is not null && pod.Uid() != old)
@@ -51,7 +51,7 @@ internal static class ProbePods
     /// <summary>The address of the probe's Service, if that exists.</summary>
     public static async Task<string?> ServiceAsync(ClusterScope scope, KubernetesApi api)
     {
-        var service = await api.GetAsync($"/api/v1/namespaces/{Namespace}/services/{Id}", scope.CancellationToken);
+        var service = await api.GetAsync(ApiPath.Of<V1Service>(Namespace, Id), scope.CancellationToken);
         return (string?)service?["spec"]?["clusterIP"];
     }
 
@@ -85,10 +85,10 @@ internal static class ProbePods
     private static async Task<bool> CanExistAsync(ClusterScope scope, KubernetesApi api, string node)
     {
         var token = scope.CancellationToken;
-        if (await api.GetAsync($"/apis/apps/v1/namespaces/{Namespace}/daemonsets/{Id}", token) is null)
+        if (await api.GetAsync(ApiPath.Of<V1DaemonSet>(Namespace, Id), token) is null)
             return false;
 
-        var pending = await api.PodsAtAsync($"{Path}&fieldSelector=status.phase%3DPending", token);
+        var pending = await api.PodsAtAsync(Path.WithFields("status.phase=Pending"), token);
         var isFull = pending.Any(pod => NodeOf(pod) == node && IsUnschedulable(pod));
         return !isFull && (await AdmitAsync(scope, api)).Result == TrafficPath.Works;
     }
@@ -120,8 +120,8 @@ internal static class ProbePods
         if (waiting.Count == 0)
             return errors;
 
-        const string Failures = "/api/v1/events?fieldSelector=reason%3DFailedCreatePodSandBox";
-        var events = await api.ItemsAsync(Failures, scope.CancellationToken);
+        var failures = ApiPath.List<Corev1Event>().WithFields("reason=FailedCreatePodSandBox");
+        var events = await api.ItemsAsync(failures, scope.CancellationToken);
         var byPod = events.ToLookup(one => $"{one["involvedObject"]?["uid"]}", one => $"{one["message"]}");
         foreach (var pod in waiting)
         {
@@ -144,8 +144,8 @@ internal static class ProbePods
         if (!IsRefused(path) || !addOns.CoreDns)
             return path;
 
-        const string Account = "/api/v1/namespaces/kube-system/serviceaccounts/coredns";
-        var isInstalled = await api.GetAsync(Account, scope.CancellationToken) is not null;
+        var account = ApiPath.Of<V1ServiceAccount>("kube-system", "coredns");
+        var isInstalled = await api.GetAsync(account, scope.CancellationToken) is not null;
         var vital = await DryRunAsync(scope, api, AddOnManifests.CoreDns, "kube-system");
         return isInstalled && IsRefused(vital) ? vital.Failed(vital.Detail) : path;
 
@@ -165,7 +165,7 @@ internal static class ProbePods
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, scope.CancellationToken);
         try
         {
-            var pod = $"/api/v1/namespaces/{space}/pods/{Name}";
+            var pod = ApiPath.Of<V1Pod>(space, Name);
             await api.ApplyAsAsync(KubernetesApi.FieldManager, pod, template, isDryRun: true, either.Token);
             return path;
         }

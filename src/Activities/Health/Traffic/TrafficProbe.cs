@@ -102,7 +102,7 @@ internal sealed class TrafficProbe(ClusterScope scope, KubernetesApi api, Traffi
 
     private async Task<bool> StillRunsAsync(V1Pod pod)
     {
-        var path = $"/api/v1/namespaces/{pod.Namespace()}/pods?fieldSelector=metadata.name%3D{pod.Name()}";
+        var path = ApiPath.List<V1Pod>(pod.Namespace()).WithFields($"metadata.name={pod.Name()}");
         var found = await api.ExtractAsync(path, PodList.Of, scope.CancellationToken);
         return found.Exists(live => live.Uid() == pod.Uid() && live.Status.PodIP == pod.Status.PodIP && PodSample.HasNetwork(live));
     }

@@ -58,9 +58,9 @@ internal sealed class TrafficTargets
         var controller = addOns.Ingress == IngressRules.Traefik ? TraefikAddOn.Namespace : "nginx-ingress";
         var pods = await Task.WhenAll(
             ListAsync(addOns.TrafficProbe, ProbePods.Path),
-            ListAsync(addOns.CoreDns, "/api/v1/namespaces/kube-system/pods?labelSelector=k8s-app%3Dkube-dns"),
+            ListAsync(addOns.CoreDns, ApiPath.List<V1Pod>("kube-system").WithLabels("k8s-app=kube-dns")),
             ListAsync(addOns.Ingress != IngressRules.None,
-                $"/api/v1/namespaces/{controller}/pods?labelSelector=app in (traefik,nginx-ingress)"));
+                ApiPath.List<V1Pod>(controller).WithLabels("app in (traefik,nginx-ingress)")));
         return new(scope.Plan, nodes, pods[0], pods[1], pods[2]);
 
         async Task<IReadOnlyList<V1Pod>> ListAsync(bool isWanted, string path) =>

@@ -143,7 +143,7 @@ internal sealed class Visits
             return [];
 
         var id = entry.Name[plan.ServiceIpPrefix.Length..];
-        var path = $"/api/v1/namespaces/{id.Replace("/", "/services/", StringComparison.Ordinal)}";
+        var path = ApiPath.Of<V1Service>(space: id.Split('/')[0], name: id.Split('/')[^1]);
         var service = await api.GetAsync(path, scope.CancellationToken);
         var port = service.Fields("spec.ports").FirstOrDefault(one => one.String("protocol") is "TCP" or "");
 

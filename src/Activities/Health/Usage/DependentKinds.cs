@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Admission;
@@ -8,13 +9,13 @@ namespace Masterplan.Activities.Health.Usage;
 /// <summary>The kinds that depend on a webhook, a policy or an extension can be read and written. Every write is a dry run.</summary>
 internal sealed class DependentKinds(UsageProbe probe, CancellationToken token)
 {
-    public const string ApiServices = "/apis/apiregistration.k8s.io/v1/apiservices";
+    public static readonly ApiPath ApiServices = ApiPath.List<V1APIService>();
 
     private const int MostKinds = 30;
     private const int MostApiServices = 10;
     private const int Attempts = 3;
-    private const string Policies = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies";
-    private const string Definitions = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
+    private static readonly ApiPath Policies = ApiPath.List<V1ValidatingAdmissionPolicy>();
+    private static readonly ApiPath Definitions = ApiPath.List<V1CustomResourceDefinition>();
 
     /// <summary>An API server waits up to 30 s for a webhook.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(35);
@@ -72,7 +73,7 @@ internal sealed class DependentKinds(UsageProbe probe, CancellationToken token)
         var aggregated = services.Where(service => service.Field("spec.service") is not null).ToList();
         var webhooks = (await WebhookConfiguration.ListAsync(Api, token)).SelectMany(found => found.Webhooks).ToList();
         webhooks.AddRange((await Api.ItemsAsync(Policies, token)).Select(AsWebhook));
-        var namespaces = webhooks.Count == 0 ? [] : await Api.MetadataAsync("/api/v1/namespaces", token);
+        var namespaces = webhooks.Count == 0 ? [] : await Api.MetadataAsync(ApiPath.List<V1Namespace>(), token);
 
         // An aggregated server may ignore that a write is a dry run.
         var trials = KindTrial.Plan(webhooks, await Api.MetadataAsync(Definitions, token), namespaces);
@@ -171,9 +172,8 @@ internal sealed class DependentKinds(UsageProbe probe, CancellationToken token)
     /// <summary>An object in the trial's namespace comes first, because the webhook may leave others out.</summary>
     private async Task<JsonObject?> FindObjectAsync(KindTrial trial, ServedKind kind)
     {
-        var query = $"?limit=1&labelSelector={Uri.EscapeDataString(trial.Selector)}";
         string[] spaces = trial.Webhook.Length > 0 ? [trial.Namespace, ""] : [""];
-        foreach (var url in spaces.Select(space => kind.CollectionIn(space) + query).Distinct())
+        foreach (var url in spaces.Select(space => kind.CollectionIn(space).With("limit", 1).WithLabels(trial.Selector)).Distinct())
         {
             var found = kind.IsPrivate ? await Api.MetadataAsync(url, token) : await Api.ItemsAsync(url, token);
             if (found is [var first, ..])
@@ -185,11 +185,12 @@ internal sealed class DependentKinds(UsageProbe probe, CancellationToken token)
 
     private async Task<List<ServedKind>> VersionsOfAsync(KindTrial trial)
     {
-        var versions = trial.Group == "" ? ["v1"] : (await DiscoverAsync($"/apis/{trial.Group}")).Strings("versions.groupVersion");
+        var group = ApiPath.Groups.Below(trial.Group);
+        var versions = trial.Group == "" ? ["v1"] : (await DiscoverAsync(group)).Strings("versions.groupVersion");
         var served = new List<ServedKind>();
         foreach (var version in versions.TakeWhile(_ => trial.Converts || served.Count == 0))
         {
-            var kinds = KindsIn(version, await DiscoverAsync(ServedKind.RootOf(version)));
+            var kinds = KindsIn(version, await DiscoverAsync(ApiPath.OfVersion(version)));
             served.AddRange(kinds.Where(kind => kind.Plural == trial.Plural && kind.Allows("patch")));
         }
 
@@ -207,8 +208,8 @@ internal sealed class DependentKinds(UsageProbe probe, CancellationToken token)
         var version = $"{service.String("spec.group")}/{service.String("spec.version")}";
         try
         {
-            if (KindsIn(version, await Api.GetAsync(ServedKind.RootOf(version), token)).FirstOrDefault() is { } kind)
-                await Api.GetAsync($"{kind.CollectionIn("default")}?limit=1", token);
+            if (KindsIn(version, await Api.GetAsync(ApiPath.OfVersion(version), token)).FirstOrDefault() is { } kind)
+                await Api.GetAsync(kind.CollectionIn("default").With("limit", 1), token);
 
             return null;
         }

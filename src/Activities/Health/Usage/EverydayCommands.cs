@@ -16,9 +16,9 @@ internal sealed class EverydayCommands(UsageProbe probe)
     /// <summary>No container has this program.</summary>
     public const string Name = "masterplan-dry-run";
 
-    private const string Default = "/api/v1/namespaces/default";
-    private const string Probes = $"/api/v1/namespaces/{TrafficProbeAddOn.Namespace}/pods";
-    private const string DnsScale = "/apis/apps/v1/namespaces/kube-system/deployments/coredns/scale";
+    private const string Default = "default";
+    private static readonly ApiPath Probes = ApiPath.List<V1Pod>(TrafficProbeAddOn.Namespace);
+    private static readonly ApiPath DnsScale = ApiPath.Of<V1Deployment>("kube-system", "coredns").Below("scale");
     private const int MostNodes = 5;
 
     private KubernetesApi Api => probe.Api;
@@ -50,32 +50,33 @@ internal sealed class EverydayCommands(UsageProbe probe)
 
     private IEnumerable<(string Command, Func<CancellationToken, Task> Send)> Requests(V1Pod? pod)
     {
-        yield return ("api-resources", token => Api.KnockAsync(HttpMethod.Get, "/apis", token));
+        yield return ("api-resources", token => Api.KnockAsync(HttpMethod.Get, ApiPath.Groups, token));
         yield return ("explain", token => Api.KnockAsync(HttpMethod.Get, "/openapi/v3", token));
-        yield return ("events", token => Api.KnockAsync(HttpMethod.Get, $"{Default}/events?limit=1", token));
-        yield return ("get --watch", token => Api.KnockAsync(HttpMethod.Get, $"{Default}/serviceaccounts?watch=true", token));
-        yield return ("create namespace", Creation("/api/v1/namespaces", "Namespace", []));
-        yield return ("create configmap", Creation($"{Default}/configmaps", "ConfigMap", []));
-        var ports = new JsonArray(new JsonObject { ["port"] = 80 });
-        yield return ("expose", Creation($"{Default}/services", "Service", new() { ["spec"] = new JsonObject { ["ports"] = ports } }));
+        yield return ("events", token => Api.KnockAsync(HttpMethod.Get, ApiPath.List<Corev1Event>(Default).With("limit", 1), token));
+        var watch = ApiPath.List<V1ServiceAccount>(Default).With("watch", "true");
+        yield return ("get --watch", token => Api.KnockAsync(HttpMethod.Get, watch, token));
+        yield return ("create namespace", Creation(ApiPath.List<V1Namespace>(), "Namespace", []));
+        yield return ("create configmap", Creation(ApiPath.List<V1ConfigMap>(Default), "ConfigMap", []));
+        var service = new JsonObject { ["ports"] = new JsonArray(new JsonObject { ["port"] = 80 }) };
+        yield return ("expose", Creation(ApiPath.List<V1Service>(Default), "Service", new() { ["spec"] = service }));
         if (probe.Scope.Plan.Spec.AddOns.CoreDns)
             yield return ("scale", token => Api.ValidateUnchangedAsync(DnsScale, token));
         if (pod is null)
             yield break;
 
-        var daemonSet = $"/apis/apps/v1/namespaces/{TrafficProbeAddOn.Namespace}/daemonsets/{TrafficProbeAddOn.Id}";
+        var daemonSet = ApiPath.Of<V1DaemonSet>(TrafficProbeAddOn.Namespace, TrafficProbeAddOn.Id);
         yield return ("rollout restart", token => Api.ValidateUnchangedAsync(daemonSet, token));
-        yield return ("label", token => Api.ValidateUnchangedAsync($"{Probes}/{pod.Name()}", token));
-        yield return ("debug", token => Api.ValidateUnchangedAsync($"{Probes}/{pod.Name()}/ephemeralcontainers", token));
-        yield return ("delete", token => Api.KnockAsync(HttpMethod.Delete, $"{Probes}/{pod.Name()}?dryRun=All", token));
-        yield return ("cordon", token => Api.ValidateUnchangedAsync($"/api/v1/nodes/{pod.Spec.NodeName}", token));
+        yield return ("label", token => Api.ValidateUnchangedAsync(Probes.Below(pod.Name()), token));
+        yield return ("debug", token => Api.ValidateUnchangedAsync(Probes.Below(pod.Name()).Below("ephemeralcontainers"), token));
+        yield return ("delete", token => Api.KnockAsync(HttpMethod.Delete, Probes.Below(pod.Name()).With("dryRun", "All"), token));
+        yield return ("cordon", token => Api.ValidateUnchangedAsync(ApiPath.Of<V1Node>(pod.Spec.NodeName), token));
         yield return ("drain", token => Api.EvictAsync(pod, dryRun: true, token));
     }
 
-    private Func<CancellationToken, Task> Creation(string collection, string kind, JsonObject item)
+    private Func<CancellationToken, Task> Creation(ApiPath collection, string kind, JsonObject item)
     {
         (item["apiVersion"], item["kind"], item["metadata"]) = ("v1", kind, new JsonObject { ["name"] = Name });
-        return token => Api.ValidateAsNewAsync($"{collection}/{Name}", item, token);
+        return token => Api.ValidateAsNewAsync(collection.Below(Name), item, token);
     }
 
     /// <summary>The pods of a few nodes, which change with each reading.</summary>
@@ -92,7 +93,7 @@ internal sealed class EverydayCommands(UsageProbe probe)
     /// </summary>
     private Task<TrafficPath> EnterAsync(V1Pod pod)
     {
-        var url = $"{Probes}/{pod.Name()}/exec?command={Name}&stdout=true";
+        var url = Probes.Below(pod.Name()).Below("exec").With("command", Name).With("stdout", "true");
         var path = UsageProbe.PathTo(pod.Spec.NodeName, UsageKinds.Exec);
         return TryAsync(path, "exec", token => Api.KnockAsync(HttpMethod.Post, url, token, "v4.channel.k8s.io"));
     }

@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Workflows.Scopes;
 
@@ -8,7 +9,6 @@ namespace Masterplan.Activities.Health.Usage;
 /// <param name="Ingresses">As NAMESPACE/NAME, the oldest first.</param>
 internal sealed record IngressConflict(string Route, IReadOnlyList<string> Ingresses)
 {
-    public const string Group = "/apis/networking.k8s.io/v1";
     private const string TraefikRouter = "traefik.ingress.kubernetes.io/router.";
 
     /// <summary>Other controllers may give each Ingress an address of its own, or route by annotations that are unknown here.</summary>
@@ -25,8 +25,8 @@ internal sealed record IngressConflict(string Route, IReadOnlyList<string> Ingre
     public static async Task<IReadOnlyList<IngressConflict>> FindAllAsync(ClusterScope scope, KubernetesApi api)
     {
         var token = scope.CancellationToken;
-        var ingresses = await api.PagesAsync($"{Group}/ingresses", token, size: 500).ToListAsync(token);
-        return ingresses.Count < 2 ? [] : Among(ingresses, await api.ItemsAsync($"{Group}/ingressclasses", token));
+        var ingresses = await api.PagesAsync(ApiPath.List<V1Ingress>(), token, size: 500).ToListAsync(token);
+        return ingresses.Count < 2 ? [] : Among(ingresses, await api.ItemsAsync(ApiPath.List<V1IngressClass>(), token));
     }
 
     public static List<IngressConflict> Among(IEnumerable<JsonObject> ingresses, IReadOnlyList<JsonObject> classes)

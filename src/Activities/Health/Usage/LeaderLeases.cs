@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Kubernetes;
@@ -48,7 +49,7 @@ internal static class LeaderLeases
     private static Task<TrafficPath> TestAsync(UsageProbe probe, string component)
     {
         var path = UsageProbe.PathTo(component, UsageKinds.Leader);
-        var url = $"/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/{component}";
+        var url = ApiPath.Of<V1Lease>("kube-system", component);
         var (plan, clock) = (probe.Scope.Plan, probe.Scope.Clock);
         return probe.TryAsync(
             ReadAsync,

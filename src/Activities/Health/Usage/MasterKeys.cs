@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using k8s.Models;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Kubernetes;
 
@@ -7,8 +8,8 @@ namespace Masterplan.Activities.Health.Usage;
 /// <summary>Each API server decrypts Secrets, and issues and accepts the cluster's tokens.</summary>
 internal static class MasterKeys
 {
-    private const string Tokens = "/api/v1/namespaces/kube-system/serviceaccounts/default/token";
-    private const string Reviews = "/apis/authentication.k8s.io/v1/tokenreviews";
+    private static readonly ApiPath Tokens = ApiPath.Of<V1ServiceAccount>("kube-system", "default").Below("token");
+    private static readonly ApiPath Reviews = ApiPath.List<V1TokenReview>();
 
     public static Task<TrafficPath[]> ReadSecretsAsync(UsageProbe probe) => Task.WhenAll(
         from master in probe.Masters
@@ -47,10 +48,10 @@ internal static class MasterKeys
     private static async Task<TrafficPath> ReadSecretAsync(
         KubernetesApi api, TrafficPath path, CancellationToken token)
     {
-        var list = await ReadAsync("/api/v1/secrets?limit=100", "PartialObjectMetadataList");
+        var list = await ReadAsync(ApiPath.List<V1Secret>().With("limit", "100"), "PartialObjectMetadataList");
         if (JsonNode.Parse(list).Field("items.metadata") is { } first)
         {
-            var secret = $"/api/v1/namespaces/{first["namespace"]}/secrets/{first["name"]}";
+            var secret = ApiPath.Of<V1Secret>($"{first["namespace"]}", $"{first["name"]}");
             await ReadAsync(secret, "PartialObjectMetadata");
         }
 

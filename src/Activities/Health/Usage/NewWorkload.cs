@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.AddOns;
@@ -45,8 +46,8 @@ internal static class NewWorkload
         pod["metadata"]!["name"] = Name;
         return
         [
-            ($"/apis/apps/v1/namespaces/default/deployments/{Name}", deployment),
-            ($"/api/v1/namespaces/default/pods/{Name}", pod),
+            (ApiPath.Of<V1Deployment>("default", Name), deployment),
+            (ApiPath.Of<V1Pod>("default", Name), pod),
         ];
     }
 }

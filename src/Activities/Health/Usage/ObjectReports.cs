@@ -53,18 +53,18 @@ internal static class ObjectReports
     /// <summary>Other rules read Ready and the pressures of nodes, the pods of workloads, claims, and APIServices.</summary>
     private static readonly (string Kind, string Path)[] Kinds =
     [
-        ("namespace", "/api/v1/namespaces"),
-        ("service", "/api/v1/services"),
-        ("persistentvolume", "/api/v1/persistentvolumes"),
-        ("volumeattachment", "/apis/storage.k8s.io/v1/volumeattachments"),
-        ("storageclass", "/apis/storage.k8s.io/v1/storageclasses"),
-        ("csidriver", "/apis/storage.k8s.io/v1/csidrivers"),
-        ("servicecidr", "/apis/networking.k8s.io/v1/servicecidrs"),
-        ("ingressclass", "/apis/networking.k8s.io/v1/ingressclasses"),
-        ("flowschema", "/apis/flowcontrol.apiserver.k8s.io/v1/flowschemas"),
-        ("prioritylevelconfiguration", "/apis/flowcontrol.apiserver.k8s.io/v1/prioritylevelconfigurations"),
-        ("deployment", "/apis/apps/v1/namespaces/kube-system/deployments"),
-        ("daemonset", "/apis/apps/v1/namespaces/kube-system/daemonsets"),
+        ("namespace", ApiPath.List<V1Namespace>()),
+        ("service", ApiPath.List<V1Service>()),
+        ("persistentvolume", ApiPath.List<V1PersistentVolume>()),
+        ("volumeattachment", ApiPath.List<V1VolumeAttachment>()),
+        ("storageclass", ApiPath.List<V1StorageClass>()),
+        ("csidriver", ApiPath.List<V1CSIDriver>()),
+        ("servicecidr", ApiPath.List<V1ServiceCIDR>()),
+        ("ingressclass", ApiPath.List<V1IngressClass>()),
+        ("flowschema", ApiPath.List<V1FlowSchema>()),
+        ("prioritylevelconfiguration", ApiPath.List<V1PriorityLevelConfiguration>()),
+        ("deployment", ApiPath.List<V1Deployment>("kube-system")),
+        ("daemonset", ApiPath.List<V1DaemonSet>("kube-system")),
     ];
 
     /// <summary>Kubernetes has no rule for which status is the bad one, so the ending of a condition's type decides.</summary>

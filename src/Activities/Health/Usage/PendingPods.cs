@@ -85,8 +85,8 @@ internal static class PendingPods
             .SelectMany(pods => pods.Take(MostPerNode));
         foreach (var pod in examined.Take(MostExamined))
         {
-            var (node, own) = (pod.Spec.NodeName, $"fieldSelector=involvedObject.uid%3D{pod.Uid()}");
-            var url = $"/api/v1/namespaces/{pod.Namespace()}/events?{own}";
+            var node = pod.Spec.NodeName;
+            var url = ApiPath.List<Corev1Event>(pod.Namespace()).WithFields($"involvedObject.uid={pod.Uid()}");
             if (FaultOfNode(pod, await probe.Api.ItemsAsync(url, token), now) is { } fault)
                 paths[node] = PathTo(node).Failed($"'{node}' does not start {Title(pod)}: {fault}.");
         }

@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Kubernetes;
@@ -11,7 +12,7 @@ namespace Masterplan.Activities.Health.Usage;
 /// </summary>
 internal static class Permissions
 {
-    private const string Reviews = "/apis/authorization.k8s.io/v1/subjectaccessreviews";
+    private static readonly ApiPath Reviews = ApiPath.List<V1SubjectAccessReview>();
     private const string Accounts = "system:serviceaccount:";
     private const string Discovery = "discovery.k8s.io";
 

@@ -1,5 +1,7 @@
 using System.Net;
+using k8s.Models;
 using Masterplan.Activities.Health.Traffic;
+using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes.Files;
 
 namespace Masterplan.Activities.Health.Usage;
@@ -57,12 +59,12 @@ internal static class PodLogs
     private static Task<TrafficPath> ReadAsync(UsageProbe probe, string master, string node)
     {
         var path = PathOf(master, node);
-        var pod = $"/api/v1/namespaces/kube-system/pods/{StaticPods.KubeProxy}-{node}";
+        var pod = ApiPath.Of<V1Pod>("kube-system", $"{StaticPods.KubeProxy}-{node}");
         var symptom = $"The log of a pod on '{node}' cannot be read through '{master}'";
         return probe.TryAsync(
             async token =>
             {
-                var url = $"{pod}/log?tailLines=1&limitBytes=400";
+                var url = pod.Below("log").With("tailLines", 1).With("limitBytes", 400);
                 var text = await probe.ApiOf(master).ReadTextAsync(url, ("Accept", "*/*"), token);
                 var isError = Errors.Any(error => text.StartsWith(error, StringComparison.Ordinal));
                 return isError ? path.Failed($"{symptom}: {text.Trim()}.") : path;

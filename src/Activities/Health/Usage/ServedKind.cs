@@ -23,24 +23,18 @@ internal sealed record ServedKind(string ApiVersion, JsonNode Resource)
 
     private string Kind => Resource.String("kind");
 
-    public static string RootOf(string apiVersion) => apiVersion == "v1" ? "/api/v1" : $"/apis/{apiVersion}";
-
     public bool Allows(string verb) => Resource.Strings("verbs").Contains(verb);
 
     /// <summary>An empty namespace stands for all.</summary>
-    public string CollectionIn(string space) => space.Length > 0 && Resource.String("namespaced") == "true"
-        ? $"{RootOf(ApiVersion)}/namespaces/{space}/{Plural}"
-        : $"{RootOf(ApiVersion)}/{Plural}";
+    public ApiPath CollectionIn(string space) =>
+        ApiPath.List(ApiVersion, Plural).InOrAll(Resource.String("namespaced") == "true" ? space : null);
 
     /// <summary>The dry run for a trial, given one existing object if there is any. Null if no request would reach the webhook.</summary>
     public DryWrite? WriteFor(KindTrial trial, JsonObject? existing)
     {
         var prefersNew = IsPrivate && trial.MayCreate;
         if (existing is not null && trial.MayUpdate && !prefersNew)
-        {
-            var name = Uri.EscapeDataString(existing.String("metadata.name"));
-            return new($"{CollectionIn(existing.String("metadata.namespace"))}/{name}", NewObject: null);
-        }
+            return new(CollectionIn(existing.String("metadata.namespace")).Below(existing.String("metadata.name")), NewObject: null);
 
         if (!trial.MayCreate || (existing is null && trial.Selector.Length > 0))
             return null;
@@ -57,7 +51,7 @@ internal sealed record ServedKind(string ApiVersion, JsonNode Resource)
             item["spec"] = JsonNode.Parse(spec);
 
         var isBare = !copies && spec is null && !IsPrivate;
-        return new($"{CollectionIn(trial.Namespace)}/{TrialName}", item) { IsBare = isBare };
+        return new(CollectionIn(trial.Namespace).Below(TrialName), item) { IsBare = isBare };
     }
 }
 

@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Activities.Workflows.Steps;
@@ -12,10 +13,10 @@ internal sealed record UnboundClaim(string Namespace, string Name, bool IsLost, 
     public static async Task<IReadOnlyList<UnboundClaim>> FindAllAsync(ClusterScope scope, KubernetesApi api)
     {
         var token = scope.CancellationToken;
-        var claims = await api.PagesAsync("/api/v1/persistentvolumeclaims", token, size: 500)
+        var claims = await api.PagesAsync(ApiPath.List<V1PersistentVolumeClaim>(), token, size: 500)
             .Where(claim => claim.String("status.phase") != "Bound")
             .ToListAsync(token);
-        var classes = claims.Count == 0 ? [] : await api.ItemsAsync("/apis/storage.k8s.io/v1/storageclasses", token);
+        var classes = claims.Count == 0 ? [] : await api.ItemsAsync(ApiPath.List<V1StorageClass>(), token);
         return [.. claims.Select(claim => Of(claim, classes, scope.Clock.GetUnshiftedNow())).OfType<UnboundClaim>()];
     }
 

@@ -1,4 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
+using k8s.Models;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Ingress;
@@ -19,7 +20,7 @@ internal sealed record UnservedObject(ReportedObject Subject, string Reason)
 /// <summary>Follows the references of Ingresses, and reads the verdicts on Gateways, routes and load balancers.</summary>
 internal sealed class UnservedObjects(ClusterScope scope, KubernetesApi api)
 {
-    private const string Gateways = "/apis/gateway.networking.k8s.io/v1";
+    private const string Gateways = "gateway.networking.k8s.io/v1";
     private const string Traefik = "traefik.io/gateway-controller";
     private const int MostSecrets = 50;
 
@@ -90,13 +91,13 @@ internal sealed class UnservedObjects(ClusterScope scope, KubernetesApi api)
 
     private async Task<List<UnservedObject>> OfIngressesAsync(IReadOnlyList<JsonObject> services)
     {
-        var ingresses = await api.PagesAsync($"{IngressConflict.Group}/ingresses", _token, size: 500)
+        var ingresses = await api.PagesAsync(ApiPath.List<V1Ingress>(), _token, size: 500)
             .Where(ingress => !ingress.IsAppliedByUs() && !IngressConflict.SharesOnPurpose(ingress))
             .ToListAsync(_token);
         if (ingresses.Count == 0)
             return [];
 
-        var classes = await api.ItemsAsync($"{IngressConflict.Group}/ingressclasses", _token);
+        var classes = await api.ItemsAsync(ApiPath.List<V1IngressClass>(), _token);
         var served = ingresses.FindAll(ingress => IngressConflict.ClassOf(ingress, classes) is not null);
         var byId = services.ToDictionary(IdOf);
         var ofClasses =
@@ -126,7 +127,7 @@ internal sealed class UnservedObjects(ClusterScope scope, KubernetesApi api)
         var found = new List<UnservedObject>();
         foreach (var users in secrets.Concat(secrets).Skip(first).Take(Math.Min(MostSecrets, secrets.Count)))
         {
-            var path = $"/api/v1/namespaces/{users.Key.Namespace}/secrets/{Uri.EscapeDataString(users.Key.Name)}";
+            var path = ApiPath.Of<V1Secret>(users.Key.Namespace, users.Key.Name);
             var secret = await api.GetAsync(path, _token);
             if (FaultOf(secret, _now) is not var (fault, isExpired))
                 continue;
@@ -151,13 +152,13 @@ internal sealed class UnservedObjects(ClusterScope scope, KubernetesApi api)
     private async Task<List<UnservedObject>> OfGatewaysAsync()
     {
         var found = new List<UnservedObject>();
-        foreach (var gateway in await api.ItemsAsync($"{Gateways}/gateways", _token))
+        foreach (var gateway in await api.ItemsAsync(ApiPath.List(Gateways, "gateways"), _token))
         {
             if (!gateway.IsAppliedByUs() && gateway.String("spec.gatewayClassName") == IngressRules.Traefik)
                 found.AddRange(Refused("gateway", gateway, gateway.Fields("status.listeners.conditions")));
         }
 
-        foreach (var route in await api.ItemsAsync($"{Gateways}/httproutes", _token))
+        foreach (var route in await api.ItemsAsync(ApiPath.List(Gateways, "httproutes"), _token))
         {
             var verdicts = route.Fields("status.parents").Where(parent => parent.String("controllerName") == Traefik);
             found.AddRange(Refused("httproute", route, verdicts.SelectMany(parent => parent.Fields("conditions"))));

@@ -15,17 +15,17 @@ internal static class AddOnInstaller
     private static readonly string[] OfFixedFields =
         ["immutable", "cannot change", "may not change", "may not be changed", "are forbidden"];
 
-    private static readonly (string Group, string Kind)[] KindsOfUsers =
+    private static readonly (string ApiVersion, string Plural)[] KindsOfUsers =
     [
-        ("/api/v1", "secrets"),
-        ("/api/v1", "configmaps"),
-        ("/api/v1", "persistentvolumeclaims"),
-        ("/api/v1", "services"),
-        ("/apis/apps/v1", "deployments"),
-        ("/apis/apps/v1", "statefulsets"),
-        ("/apis/apps/v1", "daemonsets"),
-        ("/apis/gateway.networking.k8s.io/v1", "gateways"),
-        ("/apis/gateway.networking.k8s.io/v1", "httproutes"),
+        ("v1", "secrets"),
+        ("v1", "configmaps"),
+        ("v1", "persistentvolumeclaims"),
+        ("v1", "services"),
+        ("apps/v1", "deployments"),
+        ("apps/v1", "statefulsets"),
+        ("apps/v1", "daemonsets"),
+        ("gateway.networking.k8s.io/v1", "gateways"),
+        ("gateway.networking.k8s.io/v1", "httproutes"),
     ];
 
     public static async Task<Progress> AdvanceAsync(ClusterScope scope, AddOn addOn) =>
@@ -52,7 +52,7 @@ internal static class AddOnInstaller
             var isKind = expected["kind"]!.GetValue<string>() == "CustomResourceDefinition";
             if (hasNewKinds && !isKind && scope.Preview is null)
                 return Progress.NotYet("The API servers do not serve the new kinds of objects yet");
-            var path = ObjectPath.Of(expected);
+            var path = ApiPath.Of(expected);
             var isDeleted = FutureCluster.HasDeleted(scope, FutureCluster.IdOf(expected));
             var live = isDeleted ? null : await api.GetAsync(path, scope.CancellationToken);
             var handover = HandoverOf(expected, live);
@@ -122,7 +122,7 @@ internal static class AddOnInstaller
     {
         try
         {
-            var (manager, path) = (handover.TrialManager, ObjectPath.Of(expected));
+            var (manager, path) = (handover.TrialManager, ApiPath.Of(expected));
             await api.ApplyAsAsync(manager, path, expected, isDryRun: true, scope.CancellationToken);
         }
         catch (KubernetesException refusal) when (refusal.Answer is var (_, reason))
@@ -143,7 +143,7 @@ internal static class AddOnInstaller
     private static async Task<Progress> RemoveAsync(ClusterScope scope, KubernetesApi api, AddOn addOn)
     {
         // Objects are deleted in reverse, so the first one shows whether the add-on exists.
-        var paths = addOn.Render(scope.Plan).Select(ObjectPath.Of).ToList();
+        var paths = addOn.Render(scope.Plan).Select(ApiPath.Of).ToList();
         var first = await api.GetAsync(paths[0], scope.CancellationToken);
         if (!first.IsAppliedByUs() || first!["metadata"]!["deletionTimestamp"] is not null)
             return Progress.Done;
@@ -173,9 +173,9 @@ internal static class AddOnInstaller
         if ((string?)live["kind"] != "Namespace")
             return false;
         var (space, others) = ($"{live["metadata"]!["name"]}", new List<string>());
-        foreach (var (group, kind) in KindsOfUsers)
+        foreach (var (version, kind) in KindsOfUsers)
         {
-            var items = await api.ItemsAsync($"{group}/namespaces/{space}/{kind}", scope.CancellationToken);
+            var items = await api.ItemsAsync(ApiPath.List(version, kind).In(space), scope.CancellationToken);
             others.AddRange(
                 items
                     .Where(item => !item.AsObject().IsAppliedByUs())

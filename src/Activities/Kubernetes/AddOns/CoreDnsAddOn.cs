@@ -30,7 +30,7 @@ internal sealed record CoreDnsAddOn() : AddOn(AddOnManifests.CoreDns, "CoreDNS")
             return false;
 
         var desired = DeploymentOf(Named(AddOnManifests.CoreDns).Render(scope.Plan));
-        var path = ObjectPath.Of(desired);
+        var path = ApiPath.Of(desired);
         var live = await api.GetAsync(path, scope.CancellationToken);
         TunedFields.Keep(desired, live);
 

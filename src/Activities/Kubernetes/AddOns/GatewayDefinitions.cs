@@ -43,7 +43,7 @@ internal static class GatewayDefinitions
                 ["kind"] = "CustomResourceDefinition",
                 ["metadata"] = new JsonObject { ["name"] = $"{plural}.{Group}" },
             };
-            if (await api.GetAsync(ObjectPath.Of(named), scope.CancellationToken) is not { } live)
+            if (await api.GetAsync(ApiPath.Of(named), scope.CancellationToken) is not { } live)
                 missing.Add(
                     scope.Preview is null ? await DownloadAsync(scope, UrlOf(plural), sha256) : named);
             else if (live["spec"]!["versions"]!.AsArray().All(version => (string?)version!["name"] != "v1"))

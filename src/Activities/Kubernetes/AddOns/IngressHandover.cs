@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes.Workloads;
@@ -13,11 +14,11 @@ namespace Masterplan.Activities.Kubernetes.AddOns;
 internal static class IngressHandover
 {
     public const string StandbyLabel = "masterplan/standby";
-    public const string Ingresses = "/apis/networking.k8s.io/v1/ingresses";
+    public static readonly ApiPath Ingresses = ApiPath.List<V1Ingress>();
 
-    private const string NginxService = "/api/v1/namespaces/nginx-ingress/services/nginx-ingress";
-    private const string NginxDeployment = "/apis/apps/v1/namespaces/nginx-ingress/deployments/nginx-ingress";
-    private const string TraefikPorts = $"/api/v1/namespaces/{TraefikAddOn.Namespace}/services/ports";
+    private static readonly ApiPath NginxService = ApiPath.Of<V1Service>("nginx-ingress", "nginx-ingress");
+    private static readonly ApiPath NginxDeployment = ApiPath.Of<V1Deployment>("nginx-ingress", "nginx-ingress");
+    private static readonly ApiPath TraefikPorts = ApiPath.Of<V1Service>(TraefikAddOn.Namespace, "ports");
 
     /// <summary>The class of a standby is not the default one, and its Service has no NodePorts.</summary>
     public static void MarkStandby(List<JsonObject> objects)
@@ -98,7 +99,7 @@ internal static class IngressHandover
         if (leaving == IngressRules.Traefik)
         {
             var routes = await api.ItemsAsync(
-                "/apis/gateway.networking.k8s.io/v1/httproutes", scope.CancellationToken);
+                ApiPath.List("gateway.networking.k8s.io/v1", "httproutes"), scope.CancellationToken);
             names.AddRange(routes.Select(route => $"HTTPRoute {NameOf(route)}"));
             await IgnoredAnnotations.PreviewMoveAsync(scope, api);
         }

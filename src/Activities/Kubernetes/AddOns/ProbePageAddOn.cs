@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes.AddOns;
 
@@ -9,8 +10,8 @@ internal sealed record ProbePageAddOn() : AddOn(Id, "the probe's page")
 {
     public const string Id = "probe-page";
 
-    public const string Ingress =
-        "/apis/networking.k8s.io/v1/namespaces/kube-system/ingresses/masterplan-probe";
+    public static readonly ApiPath Ingress =
+        ApiPath.Of<V1Ingress>("kube-system", "masterplan-probe");
 
     public override AddOnPlacement Placement => AddOnPlacement.AnyNode;
 

@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Kubernetes.Workloads;
@@ -48,7 +49,7 @@ internal sealed record TraefikAddOn() : AddOn(IngressRules.Traefik, "the ingress
         ClusterScope scope, KubernetesApi api, string? worker = null)
     {
         var token = scope.CancellationToken;
-        var set = await api.GetAsync($"/apis/apps/v1/namespaces/{Namespace}/daemonsets/traefik", token);
+        var set = await api.GetAsync(ApiPath.Of<V1DaemonSet>(Namespace, "traefik"), token);
         if (set is null)
             return "Traefik is not installed yet";
 

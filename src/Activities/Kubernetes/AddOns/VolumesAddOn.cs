@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes.AddOns;
@@ -26,9 +27,9 @@ internal sealed record VolumesAddOn() : AddOn(AddOnManifests.Volumes, "the volum
     /// <summary>Without the driver, nobody could use or delete existing volumes.</summary>
     public override async Task GuardRemovalAsync(ClusterScope scope, KubernetesApi api)
     {
-        var volumes = await api.ItemsAsync("/api/v1/persistentvolumes", scope.CancellationToken);
+        var volumes = await api.ItemsAsync(ApiPath.List<V1PersistentVolume>(), scope.CancellationToken);
         var snapshots = await api.ItemsAsync(
-            "/apis/snapshot.storage.k8s.io/v1/volumesnapshotcontents", scope.CancellationToken);
+            ApiPath.List("snapshot.storage.k8s.io/v1", "volumesnapshotcontents"), scope.CancellationToken);
         var used = volumes
             .Where(IsOfDriver)
             .Concat(snapshots)

@@ -21,7 +21,7 @@ public sealed class WaitForAddOns : ClusterActivity, IPreviewed
         {
             var objects = addOn.Render(scope.Plan);
             // The workflow of an earlier release may have no step for the add-on.
-            if (await api.GetAsync(ObjectPath.Of(objects[0]), scope.CancellationToken) is null)
+            if (await api.GetAsync(ApiPath.Of(objects[0]), scope.CancellationToken) is null)
                 missing.Add(addOn.Name);
             else if (addOn is TraefikAddOn && await TraefikAddOn.StartingAsync(scope, api) is { } starting)
                 waiting.Add(starting);
@@ -58,7 +58,7 @@ public sealed class WaitForAddOns : ClusterActivity, IPreviewed
             if (await NodePortCheck.FindAsync(scope, api, item!) is { } taken)
                 (taken with { Text = $"{id} of an add-on is refused: {taken.Text}" }).Report(scope);
 
-            var isNew = await api.GetAsync(ObjectPath.Of(item!), scope.CancellationToken) is null;
+            var isNew = await api.GetAsync(ApiPath.Of(item!), scope.CancellationToken) is null;
             if (isNew && scope.Plan.Workers.Count > 0)
                 (await new PodCheck(scope, api, item!, live: null).FindAsync())?.Report(scope);
         }
@@ -78,7 +78,7 @@ public sealed class WaitForAddOns : ClusterActivity, IPreviewed
         var starting = new List<string>();
         foreach (var desired in objects.Where(item => (string?)item["kind"] == "Deployment"))
         {
-            var live = await api.GetAsync(ObjectPath.Of(desired), scope.CancellationToken);
+            var live = await api.GetAsync(ApiPath.Of(desired), scope.CancellationToken);
             var available = Count(live?["status"]?["availableReplicas"]);
             var replicas = Count((live ?? desired)["spec"]!["replicas"]);
             if (available >= replicas)
@@ -92,7 +92,7 @@ public sealed class WaitForAddOns : ClusterActivity, IPreviewed
 
     internal static async Task<string> WhyAsync(
         ClusterScope scope, KubernetesApi api, JsonObject deployment) =>
-        Why(await api.ItemsAsync(KubernetesApi.PodsPath(deployment), scope.CancellationToken));
+        Why(await api.ItemsAsync(ApiPath.PodsOf(deployment), scope.CancellationToken));
 
     internal static string Why(IEnumerable<JsonObject> pods)
     {

@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Activities.Workflows.Steps;
@@ -37,7 +38,7 @@ public sealed class RelaxWebhooks : ClusterActivity, IPreviewed, IOnlyChanges
         var configurations = await WebhookConfiguration.ListAsync(api, scope.CancellationToken);
         if (configurations.Count == 0)
             return;
-        var namespaces = await api.ItemsAsync("/api/v1/namespaces", scope.CancellationToken);
+        var namespaces = await api.ItemsAsync(ApiPath.List<V1Namespace>(), scope.CancellationToken);
         var labels = namespaces.Select(item => item["metadata"]!)
             .ToDictionary(metadata => $"{metadata["name"]}", metadata => metadata["labels"] as JsonObject ?? []);
         foreach (var configuration in configurations)

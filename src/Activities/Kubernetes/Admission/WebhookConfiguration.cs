@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Workflows.Scopes;
 
@@ -9,7 +10,7 @@ internal sealed record WebhookConfiguration(string Plural, JsonObject Live)
     /// <summary>Lists the webhooks that failed closed before a restore, separated by commas.</summary>
     public const string Annotation = "masterplan/failed-closed";
 
-    private const string Group = "/apis/admissionregistration.k8s.io/v1";
+    private const string ApiVersion = "admissionregistration.k8s.io/v1";
 
     private static readonly string[] Plurals = ["validatingwebhookconfigurations", "mutatingwebhookconfigurations"];
 
@@ -25,7 +26,7 @@ internal sealed record WebhookConfiguration(string Plural, JsonObject Live)
         var found = new List<WebhookConfiguration>();
         foreach (var plural in Plurals)
         {
-            var items = await api.ItemsAsync($"{Group}/{plural}", cancellationToken);
+            var items = await api.ItemsAsync(ApiPath.List(ApiVersion, plural), cancellationToken);
             found.AddRange(items.Select(item => new WebhookConfiguration(plural, item)));
         }
 
@@ -60,7 +61,7 @@ internal sealed record WebhookConfiguration(string Plural, JsonObject Live)
             ["webhooks"] = new JsonArray([.. webhooks]),
         };
         return scope.ChangeAsync([Change.Of(verb, Subjects.Webhooks, $"{Plural}/{Name}", detail: changed)],
-            () => api.PatchAsync($"{Group}/{Plural}/{Name}", patch, scope.CancellationToken));
+            () => api.PatchAsync(ApiPath.List(ApiVersion, Plural).Below(Name), patch, scope.CancellationToken));
     }
 
     /// <summary>The webhooks that fail closed without an endpoint, or that a restore has relaxed.</summary>
@@ -80,8 +81,7 @@ internal sealed record WebhookConfiguration(string Plural, JsonObject Live)
     public static async Task<bool> HasEndpointAsync(
         KubernetesApi api, string space, string name, CancellationToken cancellationToken)
     {
-        var path = $"/apis/discovery.k8s.io/v1/namespaces/{space}/endpointslices"
-            + $"?labelSelector=kubernetes.io%2Fservice-name%3D{name}";
+        var path = ApiPath.List<V1EndpointSlice>(space).WithLabels($"kubernetes.io/service-name={name}");
         var slices = await api.ItemsAsync(path, cancellationToken);
 
         return slices

@@ -50,7 +50,7 @@ internal sealed class ClusterObjects(ClusterScope scope, KubernetesApi api)
     {
         if (key.Group.Length == 0)
             return await FindAsync(key, "v1");
-        foreach (var version in (await DiscoverAsync($"/apis/{key.Group}"))?["versions"] as JsonArray ?? [])
+        foreach (var version in (await DiscoverAsync(ApiPath.Groups.Below(key.Group)))?["versions"] as JsonArray ?? [])
         {
             if (await FindAsync(key, $"{version!["groupVersion"]}") is { } found)
                 return found;
@@ -198,13 +198,13 @@ internal sealed class ClusterObjects(ClusterScope scope, KubernetesApi api)
 
     private async Task<FoundObject?> FindAsync(ObjectKey key, string apiVersion)
     {
-        var root = key.Group.Length == 0 ? $"/api/{apiVersion}" : $"/apis/{apiVersion}";
+        var root = ApiPath.OfVersion(apiVersion);
         var resources = (await DiscoverAsync(root))?["resources"] as JsonArray ?? [];
         if (resources.FirstOrDefault(one => $"{one!["kind"]}" == key.Kind && !$"{one["name"]}".Contains('/')) is not { } resource)
             return null;
         var isNamespaced = resource["namespaced"]!.GetValue<bool>();
-        var space = isNamespaced ? $"/namespaces/{Uri.EscapeDataString(key.Namespace)}" : "";
-        var path = $"{root}{space}/{resource["name"]}/{Uri.EscapeDataString(key.Name)}";
+        var list = root.Below($"{resource["name"]}");
+        var path = (isNamespaced ? list.In(key.Namespace) : list).Below(key.Name);
         var live = await api.GetAsync(path, scope.CancellationToken);
         key = isNamespaced ? key : key with { Namespace = "" };
         var definition = new WorkloadId("CustomResourceDefinition", "", $"{resource["name"]}.{key.Group}");

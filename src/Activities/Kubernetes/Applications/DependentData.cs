@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using k8s.Models;
 using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Kubernetes.Applications;
@@ -14,7 +15,7 @@ internal static class DependentData
             return;
 
         var space = found.Key.IsNamespace() ? found.Key.Name : found.Key.Namespace;
-        var claims = await api.ItemsAsync($"/api/v1/namespaces/{space}/persistentvolumeclaims", scope.CancellationToken);
+        var claims = await api.ItemsAsync(ApiPath.List<V1PersistentVolumeClaim>(space), scope.CancellationToken);
         foreach (var name in claims.Select(claim => $"{claim["metadata"]!["name"]}"))
         {
             var claim = $"PersistentVolumeClaim {space}/{name}";

@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using k8s.Models;
 using Masterplan.Activities.Clusters.Specs;
 
 namespace Masterplan.Activities.Kubernetes.Applications;
@@ -12,7 +13,7 @@ internal sealed class HelmRelease(JsonObject secret)
 
     private JsonNode Metadata => secret["metadata"]!;
 
-    public string Path => $"/api/v1/namespaces/{Metadata["namespace"]}/secrets/{Metadata["name"]}";
+    public ApiPath Path => ApiPath.Of<V1Secret>($"{Metadata["namespace"]}", $"{Metadata["name"]}");
 
     public int Revision => int.Parse($"{Metadata["labels"]!["version"]}", CultureInfo.InvariantCulture);
 
@@ -39,7 +40,7 @@ internal sealed class HelmRelease(JsonObject secret)
     /// <summary>The oldest first.</summary>
     public static async Task<List<HelmRelease>> HistoryAsync(KubernetesApi api, Inventory chart, CancellationToken cancellationToken)
     {
-        var path = $"/api/v1/namespaces/{chart.Namespace}/secrets?labelSelector=owner%3Dhelm,name%3D{chart.Name}";
+        var path = ApiPath.List<V1Secret>(chart.Namespace).WithLabels($"owner=helm,name={chart.Name}");
         return [.. (await api.ItemsAsync(path, cancellationToken)).Select(item => new HelmRelease(item)).OrderBy(one => one.Revision)];
     }
 

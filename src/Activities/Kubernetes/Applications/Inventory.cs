@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using k8s.Models;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes.Workloads;
@@ -12,7 +13,7 @@ namespace Masterplan.Activities.Kubernetes.Applications;
 /// </summary>
 internal sealed class Inventory
 {
-    private const string Secrets = "/api/v1/namespaces/kube-system/secrets";
+    private static readonly ApiPath Secrets = ApiPath.List<V1Secret>("kube-system");
     private const string Label = "masterplan/inventory";
 
     private string? _stored;
@@ -60,12 +61,12 @@ internal sealed class Inventory
     public string Title => $"{(IsChart ? "chart" : "manifest")} '{Name}'";
 
     [JsonIgnore]
-    public string Path => $"{Secrets}/{SecretName}";
+    public string Path => Secrets.Below(SecretName);
 
     private string SecretName => IsChart ? $"masterplan.chart.{Namespace}.{Name}" : $"masterplan.manifest.{Name}";
 
     public static async Task<List<Inventory>> ListAsync(KubernetesApi api, CancellationToken cancellationToken) =>
-        [.. (await api.ItemsAsync($"{Secrets}?labelSelector={Uri.EscapeDataString($"{Label}=true")}", cancellationToken)).Select(Read)];
+        [.. (await api.ItemsAsync(Secrets.WithLabels($"{Label}=true"), cancellationToken)).Select(Read)];
 
     public static async Task<Inventory?> FindAsync(KubernetesApi api, string path, CancellationToken cancellationToken) =>
         await api.GetAsync(path, cancellationToken) is { } secret ? Read(secret) : null;

@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes.Workloads;
@@ -72,7 +73,7 @@ internal sealed class ManifestInstaller(ClusterScope scope, ClusterObjects objec
     private async Task CreateNamespaceAsync(ApplicationSpec entry)
     {
         var name = entry.Namespace;
-        var path = $"/api/v1/namespaces/{name}";
+        var path = ApiPath.Of<V1Namespace>(name);
         if (name is "default" or "kube-system")
             return;
 

@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes.Workloads;
 using Masterplan.Activities.Workflows.Scopes;
@@ -91,7 +92,7 @@ internal sealed class ObjectChecks(ClusterScope scope, ClusterObjects objects)
     private async Task<Hindrance?> RefusalAsync(JsonObject desired, FoundObject found)
     {
         var (space, token) = (found.Key.Namespace, scope.CancellationToken);
-        var home = $"/api/v1/namespaces/{Uri.EscapeDataString(space)}";
+        var home = ApiPath.Of<V1Namespace>(space);
         var hasHome = space.Length == 0 || await objects.Api.GetAsync(home, token) is not null;
         var willHaveHome = Moment.Find(ObjectKey.OfNamespace(space).Id()) is { } change
             ? change.Content is not null

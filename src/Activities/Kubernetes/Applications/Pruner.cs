@@ -91,7 +91,7 @@ internal sealed class Pruner(ClusterScope scope, ClusterObjects objects, Owners 
         {
             // Without the policy, the pods of a Job would stay.
             await scope.ChangeAsync([found.Key.ChangeBy(Verbs.Delete, inventory.Title)],
-                () => objects.Api.DeleteAsync($"{found.Path}?propagationPolicy=Background", scope.CancellationToken));
+                () => objects.Api.DeleteInBackgroundAsync(found.Path, scope.CancellationToken));
         }
 
         if (scope.Preview is null && await objects.Api.GetAsync(found.Path, scope.CancellationToken) is { } ending)

@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Kubernetes.Admission;
 using Masterplan.Activities.Kubernetes.Workloads;
 using Masterplan.Activities.Workflows.Scopes;
@@ -23,10 +24,10 @@ internal static class StricterPodSecurity
             return;
 
         var (api, moment) = (await scope.AnyApiServerAsync(), FutureCluster.Now(scope));
-        var spaces = moment.Over("Namespace", await api.ItemsAsync("/api/v1/namespaces", scope.CancellationToken));
+        var spaces = moment.Over("Namespace", await api.ItemsAsync(ApiPath.List<V1Namespace>(), scope.CancellationToken));
         foreach (var (group, kind, template) in Kinds)
         {
-            var present = await api.ItemsAsync($"/apis/{group}/v1/{kind.ToLowerInvariant()}s", scope.CancellationToken);
+            var present = await api.ItemsAsync(ApiPath.List($"{group}/v1", ApiPath.PluralOf(kind)), scope.CancellationToken);
             foreach (var workload in moment.Over(kind, present))
             {
                 var id = FutureCluster.IdOf(workload);

@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes.AddOns;
@@ -16,7 +17,7 @@ internal static class ExposedServices
     public static async Task<IReadOnlyList<JsonObject>> ListAsync(
         KubernetesApi api, CancellationToken cancellationToken)
     {
-        var services = await api.ItemsAsync("/api/v1/services", cancellationToken);
+        var services = await api.ItemsAsync(ApiPath.List<V1Service>(), cancellationToken);
         // The items of a list do not state their kind.
         foreach (var service in services)
             (service["apiVersion"], service["kind"]) = ("v1", "Service");
@@ -68,12 +69,12 @@ internal static class ExposedServices
         foreach (var former in withdrawn)
             if (IsOurs(former.Companion) || (former.Live["status"]?["conditions"] is JsonArray and [{ } only]
                 && (string?)only["type"] == "ElasticIp"))
-                yield return new(ObjectPath.Of(former.Live), Status([]), IsStatus: true);
+                yield return new(ApiPath.Of(former.Live), Status([]), IsStatus: true);
 
         var orphans = services.Where(service =>
             IsOurs(service) && decided.All(owner => owner.Companion != service));
         foreach (var stale in orphans)
-            yield return new(ObjectPath.Of(stale), null);
+            yield return new(ApiPath.Of(stale), null);
 
         var published = decided.Where(service =>
             service.Refusal is null && elasticIps.ContainsKey(service.Id));
@@ -83,14 +84,14 @@ internal static class ExposedServices
             if (!ObjectDrift.IsAsDesired(companion, live))
             {
                 var fields = live is null ? null : ObjectDrift.Differences(companion, live).ToList();
-                yield return new(ObjectPath.Of(companion), companion) { Fields = fields };
+                yield return new(ApiPath.Of(companion), companion) { Fields = fields };
             }
 
             if (Status(workers) is var listening && !ObjectDrift.IsAsDesired(listening, live?["status"]))
-                yield return new(ObjectPath.Of(companion), listening, IsStatus: true);
+                yield return new(ApiPath.Of(companion), listening, IsStatus: true);
             if (Status([elasticIps[service.Id]]) is var status
                 && !ObjectDrift.IsAsDesired(status, service.Live["status"]))
-                yield return new(ObjectPath.Of(service.Live), status, IsStatus: true);
+                yield return new(ApiPath.Of(service.Live), status, IsStatus: true);
         }
 
         var refused = decided.Where(service => service.Refusal is not null);
@@ -102,7 +103,7 @@ internal static class ExposedServices
     {
         // Without addresses, the companion accepts no traffic from outside, but still reserves its ports.
         if (IsListening(service))
-            yield return new(ObjectPath.Of(service.Companion!), Status([]), IsStatus: true);
+            yield return new(ApiPath.Of(service.Companion!), Status([]), IsStatus: true);
         var status = Status([]);
         status["conditions"] = new JsonArray(
             new JsonObject
@@ -117,7 +118,7 @@ internal static class ExposedServices
 
         yield return Event(service, now);
         status["conditions"]![0]!["lastTransitionTime"] = Time(now);
-        yield return new(ObjectPath.Of(service.Live), status, IsStatus: true);
+        yield return new(ApiPath.Of(service.Live), status, IsStatus: true);
     }
 
     public static IReadOnlyList<string> WorkerAddresses(IReadOnlyList<LedgerEntry> held, ClusterPlan plan) =>
@@ -128,7 +129,7 @@ internal static class ExposedServices
         services
             .Where(IsExposed)
             .Select(service => new ExposedService(service, services.FirstOrDefault(
-                other => ObjectPath.Of(other) == ObjectPath.Of(service) + Suffix)))
+                other => $"{ApiPath.Of(other)}" == $"{ApiPath.Of(service)}{Suffix}")))
             .OrderBy(service => $"{service.Live["metadata"]!["creationTimestamp"]}")
             .ThenBy(service => service.Id, StringComparer.Ordinal);
 
@@ -265,7 +266,7 @@ internal static class ExposedServices
             ["lastTimestamp"] = Time(now),
             ["count"] = 1,
         };
-        return new(ObjectPath.Of(manifest), manifest);
+        return new(ApiPath.Of(manifest), manifest);
     }
 
     private static string Time(DateTimeOffset now) => now.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'");
@@ -295,7 +296,7 @@ internal sealed record ExposedService(JsonObject Live, JsonObject? Companion = n
         int.Parse(Ports.First(port => port.EndsWith("/tcp", StringComparison.Ordinal)).Split('/')[0]);
 }
 
-internal sealed record ServiceChange(string Path, JsonObject? Content, bool IsStatus = false)
+internal sealed record ServiceChange(ApiPath Path, JsonObject? Content, bool IsStatus = false)
 {
     private static readonly string[] StatusOnly = ["status"];
 
@@ -304,6 +305,6 @@ internal sealed record ServiceChange(string Path, JsonObject? Content, bool IsSt
 
     public Task ApplyAsync(KubernetesApi api, CancellationToken cancellationToken) =>
         Content is null ? api.DeleteAsync(Path, cancellationToken)
-        : IsStatus ? api.PatchAsync($"{Path}/status", new() { ["status"] = Content }, cancellationToken)
+        : IsStatus ? api.PatchAsync(Path.Below("status"), new() { ["status"] = Content }, cancellationToken)
         : api.ApplyAsync(Path, Content, cancellationToken);
 }

@@ -25,14 +25,14 @@ internal static class Cordon
             return false;
 
         var patch = OutOfService.Remove(Patch(false, null), node);
-        await api.PatchAsync($"/api/v1/nodes/{node.Metadata.Name}", patch, cancellationToken);
+        await api.PatchAsync(ApiPath.Of<V1Node>(node.Metadata.Name), patch, cancellationToken);
         return true;
     }
 
     /// <summary>False if somebody else was faster. Without the resourceVersion, their cordon would become ours to remove.</summary>
     private static async Task<bool> TryAddAsync(ClusterScope scope, KubernetesApi api, V1Node node)
     {
-        var (path, patch) = ($"/api/v1/nodes/{node.Name()}", Patch(true, scope.Run));
+        var (path, patch) = (ApiPath.Of<V1Node>(node.Name()), Patch(true, scope.Run));
         patch["metadata"]!["resourceVersion"] = node.ResourceVersion();
         if (await api.TryPatchAsAsync(KubernetesApi.FieldManager, path, patch, scope.CancellationToken))
             return true;

@@ -26,7 +26,7 @@ internal static class OutOfService
 
         await scope.ChangeAsync(
             [Change.Of(Verbs.Fence, Subjects.Node, node.Name())],
-            () => api.PatchAsync($"/api/v1/nodes/{node.Name()}", patch, scope.CancellationToken));
+            () => api.PatchAsync(ApiPath.Of<V1Node>(node.Name()), patch, scope.CancellationToken));
     }
 
     public static bool Has(V1Node node) => node.Spec?.Taints?.Any(IsOutOfService) == true;

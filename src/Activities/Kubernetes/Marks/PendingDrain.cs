@@ -69,6 +69,6 @@ internal static class PendingDrain
 
         return scope.ChangeAsync(
             [Change.Of(verb, Subjects.Node, node.Name())],
-            () => api.PatchAsync($"/api/v1/nodes/{node.Name()}", patch, scope.CancellationToken));
+            () => api.PatchAsync(ApiPath.Of<V1Node>(node.Name()), patch, scope.CancellationToken));
     }
 }

@@ -21,17 +21,17 @@ internal static class ClaimLimits
     public static async Task<string?> FindBrokenAsync(ClusterScope scope, KubernetesApi api, JsonObject workload)
     {
         var claims = workload.Fields("spec.volumeClaimTemplates").ToList();
-        var home = $"/api/v1/namespaces/{Uri.EscapeDataString(workload.String("metadata.namespace"))}/persistentvolumeclaims";
+        var home = ApiPath.List<V1PersistentVolumeClaim>(workload.String("metadata.namespace"));
         foreach (var name in workload.Strings("spec.template.spec.volumes.persistentVolumeClaim.claimName"))
         {
-            if (await api.GetAsync($"{home}/{Uri.EscapeDataString(name)}", scope.CancellationToken) is { } claim)
+            if (await api.GetAsync(home.Below(name), scope.CancellationToken) is { } claim)
                 claims.Add(claim);
         }
 
         if (claims.Count == 0)
             return null;
 
-        return FindBroken(claims, await api.ItemsAsync("/apis/storage.k8s.io/v1/storageclasses", scope.CancellationToken));
+        return FindBroken(claims, await api.ItemsAsync(ApiPath.List<V1StorageClass>(), scope.CancellationToken));
     }
 
     private static string? BrokenBy(JsonNode claim)

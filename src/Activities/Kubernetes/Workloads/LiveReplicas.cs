@@ -35,9 +35,8 @@ internal sealed record LiveReplicas(WorkloadId Id, JsonObject Controller)
     public static async Task<LiveReplicas?> FindAsync(
         KubernetesApi api, WorkloadId id, CancellationToken token)
     {
-        var group = id.Kind == "ReplicationController" ? "api/v1" : "apis/apps/v1";
-        var plural = $"{id.Kind.ToLowerInvariant()}s";
-        var controller = await api.GetAsync($"/{group}/namespaces/{id.Namespace}/{plural}/{id.Name}", token);
+        var version = id.Kind == "ReplicationController" ? "v1" : "apps/v1";
+        var controller = await api.GetAsync(ApiPath.List(version, ApiPath.PluralOf(id.Kind)).In(id.Namespace).Below(id.Name), token);
         if (controller is null || controller.Field("metadata.deletionTimestamp") is not null)
             return null;
 
@@ -48,8 +47,8 @@ internal sealed record LiveReplicas(WorkloadId Id, JsonObject Controller)
         KubernetesApi api, DateTimeOffset now, CancellationToken token)
     {
         var path = Controller.Field("spec.selector.matchLabels") is JsonObject
-            ? KubernetesApi.PodsPath(Controller)
-            : $"/api/v1/namespaces/{Id.Namespace}/pods";
+            ? ApiPath.PodsOf(Controller)
+            : ApiPath.List<V1Pod>(Id.Namespace);
         return With(await api.PodsAtAsync(path, token), now);
     }
 

@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Workflows.Scopes;
 
 namespace Masterplan.Activities.Kubernetes.Workloads;
@@ -20,7 +21,7 @@ internal static class NodePortCheck
             return new($"its node port {outside} is not between {First} and {Last}");
 
         var moment = FutureCluster.Now(scope);
-        var services = await api.ItemsAsync("/api/v1/services", scope.CancellationToken);
+        var services = await api.ItemsAsync(ApiPath.List<V1Service>(), scope.CancellationToken);
 
         // The ingress controllers hand their ports over to each other.
         if (moment.Find(own) is { IsOfAddOn: true })

@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Kubernetes.Admission;
 using Masterplan.Activities.Workflows.Scopes;
 
@@ -12,8 +13,6 @@ internal sealed class PodNeeds(
     private readonly ClusterMoment _moment = FutureCluster.Now(scope);
     private readonly string _space = workload.String("metadata.namespace");
     private readonly JsonNode? _spec = PodCheck.TemplateOf(workload).Field("spec");
-
-    private string Home => $"/api/v1/namespaces/{Uri.EscapeDataString(_space)}";
 
     /// <summary>The API server decides if the run changes nothing that its answer depends on.</summary>
     public async Task<Hindrance?> RefusalAsync(bool isNew)
@@ -31,14 +30,14 @@ internal sealed class PodNeeds(
         }
 
         var accounts = _spec.Strings("serviceAccountName").Except(["default"]);
-        if (await FindMissingAsync("ServiceAccount", _space, $"{Home}/serviceaccounts", accounts)
+        if (await FindMissingAsync("ServiceAccount", _space, ApiPath.List<V1ServiceAccount>(_space), accounts)
             is { } account)
             return new(account, _moment.Knows(_space));
 
         var classes = _spec.Strings("priorityClassName")
             .Except(["system-node-critical", "system-cluster-critical"]);
         var missing = await FindMissingAsync(
-            "PriorityClass", "", "/apis/scheduling.k8s.io/v1/priorityclasses", classes);
+            "PriorityClass", "", ApiPath.List<V1PriorityClass>(), classes);
         return missing is null ? null : new(missing, _moment.Unknown.IsEmpty);
     }
 
@@ -53,8 +52,8 @@ internal sealed class PodNeeds(
             return null;
 
         var maps = Required("configMap").Except(["kube-root-ca.crt"]);
-        var missing = await FindMissingAsync("ConfigMap", _space, $"{Home}/configmaps", maps)
-            ?? await FindMissingAsync("Secret", _space, $"{Home}/secrets", Required("secret"));
+        var missing = await FindMissingAsync("ConfigMap", _space, ApiPath.List<V1ConfigMap>(_space), maps)
+            ?? await FindMissingAsync("Secret", _space, ApiPath.List<V1Secret>(_space), Required("secret"));
         return missing is null ? null : new(missing, IsCertain: false);
     }
 
@@ -67,8 +66,8 @@ internal sealed class PodNeeds(
     /// <summary>A webhook may add the security context that the template lacks.</summary>
     private async Task<bool> MayBeMutatedAsync()
     {
-        const string Path = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations";
-        var live = await api.ItemsAsync(Path, scope.CancellationToken);
+        var path = ApiPath.List<V1MutatingWebhookConfiguration>();
+        var live = await api.ItemsAsync(path, scope.CancellationToken);
         return _moment.Over("MutatingWebhookConfiguration", live)
             .SelectMany(configuration => configuration.Strings("webhooks.rules.resources"))
             .Any(resource => resource is "pods" or "*" or "*/*");
@@ -95,7 +94,7 @@ internal sealed class PodNeeds(
         foreach (var name in volumes.SelectMany(volume => volume.Strings("persistentVolumeClaim.claimName")))
         {
             var id = new WorkloadId("PersistentVolumeClaim", _space, name);
-            if (await FindAsync(id, $"{Home}/persistentvolumeclaims") is not { } claim)
+            if (await FindAsync(id, ApiPath.List<V1PersistentVolumeClaim>(_space)) is not { } claim)
                 return $"{id.Kind} '{name}' does not exist";
 
             claims.Add(claim);
@@ -121,7 +120,7 @@ internal sealed class PodNeeds(
     }
 
     private async Task<string?> FindMissingAsync(
-        string kind, string space, string path, IEnumerable<string> names)
+        string kind, string space, ApiPath path, IEnumerable<string> names)
     {
         foreach (var name in names.Distinct())
         {
@@ -132,10 +131,10 @@ internal sealed class PodNeeds(
         return null;
     }
 
-    private async Task<JsonObject?> FindAsync(WorkloadId id, string collection) =>
+    private async Task<JsonObject?> FindAsync(WorkloadId id, ApiPath collection) =>
         _moment.Find(id) is { } change
             ? change.Content
-            : await api.GetAsync($"{collection}/{Uri.EscapeDataString(id.Name)}", scope.CancellationToken);
+            : await api.GetAsync(collection.Below(id.Name), scope.CancellationToken);
 
     private async Task<Hindrance?> AskAsync(bool isNew)
     {
@@ -156,7 +155,7 @@ internal sealed class PodNeeds(
             volumes.AsArray().Add(new JsonObject { ["name"] = name, ["persistentVolumeClaim"] = claim });
         }
 
-        var refusal = await AdmissionTrial.RunAsync(scope, api, $"{Home}/pods/{Name}", pod);
+        var refusal = await AdmissionTrial.RunAsync(scope, api, ApiPath.Of<V1Pod>(_space, Name), pod);
         if (refusal is null || refusal.Cause == RefusalCause.Invalid)
             return null;
 

@@ -21,12 +21,12 @@ internal sealed record PresentCluster(IReadOnlyList<V1Node> Nodes, IReadOnlyList
         .ToLookup(volume => (volume.String("spec.claimRef.namespace"), volume.String("spec.claimRef.name")));
 
     public static async Task<PresentCluster> ReadAsync(KubernetesApi api, CancellationToken token) =>
-        new(await api.NodesAsync(token), await api.PodsAtAsync("/api/v1/pods", token))
+        new(await api.NodesAsync(token), await api.PodsAtAsync(ApiPath.List<V1Pod>(), token))
         {
-            Namespaces = await api.ItemsAsync("/api/v1/namespaces", token),
-            Volumes = await api.ItemsAsync("/api/v1/persistentvolumes", token),
-            StorageClasses = await api.ItemsAsync("/apis/storage.k8s.io/v1/storageclasses", token),
-            VolumeLimits = new(await api.ItemsAsync("/apis/storage.k8s.io/v1/csinodes", token)),
+            Namespaces = await api.ItemsAsync(ApiPath.List<V1Namespace>(), token),
+            Volumes = await api.ItemsAsync(ApiPath.List<V1PersistentVolume>(), token),
+            StorageClasses = await api.ItemsAsync(ApiPath.List<V1StorageClass>(), token),
+            VolumeLimits = new(await api.ItemsAsync(ApiPath.List<V1CSINode>(), token)),
         };
 
     /// <summary>The nodes that can mount each of the pod's volumes.</summary>

@@ -28,7 +28,7 @@ internal static class StartObstacles
         KubernetesApi api, JsonObject controller, CancellationToken cancellationToken)
     {
         var space = controller.String("metadata.namespace");
-        var path = $"/api/v1/namespaces/{space}/events?fieldSelector=reason%3DFailedCreate";
+        var path = ApiPath.List<Corev1Event>(space).WithFields("reason=FailedCreate");
         var events = await api.ItemsAsync(path, cancellationToken);
         return events.LastOrDefault(one => IsAbout(one, controller))?.String("message");
     }

@@ -59,16 +59,16 @@ internal sealed record WebhookBackend(string Webhook, IReadOnlyList<V1Pod> Pods)
         if (webhook["clientConfig"]?["service"] is not { } target)
             return [];
 
-        var home = $"/api/v1/namespaces/{target["namespace"]}";
-        var space = await api.GetAsync(home, cancellationToken);
+        var home = $"{target["namespace"]}";
+        var space = await api.GetAsync(ApiPath.Of<V1Namespace>(home), cancellationToken);
         if (space is null || !VitalWrites.IncludeBackend(webhook, space))
             return [];
 
-        var service = await api.GetAsync($"{home}/services/{target["name"]}", cancellationToken);
+        var service = await api.GetAsync(ApiPath.Of<V1Service>(home, $"{target["name"]}"), cancellationToken);
         if (service?["spec"]?["selector"] is not JsonObject { Count: > 0 } selector)
             return [];
 
-        var pods = await api.PodsAtAsync($"{home}/pods", cancellationToken);
+        var pods = await api.PodsAtAsync(ApiPath.List<V1Pod>(home), cancellationToken);
         var ready = pods
             .Where(pod => LabelRules.HaveAll(pod.Metadata.Labels, selector))
             .Where(pod => pod.Metadata.DeletionTimestamp is null && Workload.IsReady(pod))

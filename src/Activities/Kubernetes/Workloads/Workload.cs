@@ -44,10 +44,9 @@ internal sealed record Workload(WorkloadId Id, IReadOnlyList<V1Pod> Pods)
         var workloads = await ReadAsync(api, "", DrainPlan.Leaving(present.Pods), moment, cancellationToken);
         var backends = await WebhookBackend.ReadAsync(api, cancellationToken);
         var others = new Dictionary<WorkloadId, JsonObject>();
-        foreach (var (kind, path)
-            in new[] { ("Job", "batch/v1/jobs"), ("StatefulSet", "apps/v1/statefulsets") })
+        foreach (var (kind, path) in new[] { ("Job", ApiPath.List<V1Job>()), ("StatefulSet", ApiPath.List<V1StatefulSet>()) })
         {
-            foreach (var item in await api.ItemsAsync($"/apis/{path}", cancellationToken))
+            foreach (var item in await api.ItemsAsync(path, cancellationToken))
                 others[new(kind, NamespaceOf(item), NameOf(item))] = item;
         }
 
@@ -65,14 +64,13 @@ internal sealed record Workload(WorkloadId Id, IReadOnlyList<V1Pod> Pods)
     public static async Task<IReadOnlyList<Workload>> ReadAsync(
         KubernetesApi api, string space, CancellationToken cancellationToken)
     {
-        var within = $"/namespaces/{space}";
-        var pods = DrainPlan.Leaving(await api.PodsAtAsync($"/api/v1{within}/pods", cancellationToken));
-        return await ReadAsync(api, within, pods, null, cancellationToken);
+        var pods = DrainPlan.Leaving(await api.PodsAtAsync(ApiPath.List<V1Pod>(space), cancellationToken));
+        return await ReadAsync(api, space, pods, null, cancellationToken);
     }
 
     private static async Task<IReadOnlyList<Workload>> ReadAsync(
         KubernetesApi api,
-        string within,
+        string space,
         IReadOnlyList<V1Pod> pods,
         ClusterMoment? moment,
         CancellationToken cancellationToken)
@@ -81,10 +79,10 @@ internal sealed record Workload(WorkloadId Id, IReadOnlyList<V1Pod> Pods)
             return [];
 
         var lists = await Task.WhenAll(
-            api.ItemsAsync($"/apis/apps/v1{within}/deployments", cancellationToken),
-            api.ItemsAsync($"/apis/policy/v1{within}/poddisruptionbudgets", cancellationToken),
-            api.ItemsAsync($"/apis/autoscaling/v2{within}/horizontalpodautoscalers", cancellationToken),
-            api.ItemsAsync($"/api/v1{within}/persistentvolumeclaims", cancellationToken));
+            api.ItemsAsync(ApiPath.List<V1Deployment>().InOrAll(space), cancellationToken),
+            api.ItemsAsync(ApiPath.List<V1PodDisruptionBudget>().InOrAll(space), cancellationToken),
+            api.ItemsAsync(ApiPath.List<V2HorizontalPodAutoscaler>().InOrAll(space), cancellationToken),
+            api.ItemsAsync(ApiPath.List<V1PersistentVolumeClaim>().InOrAll(space), cancellationToken));
         var deployments = moment?.Over(WorkloadId.Deployment, lists[0]) ?? lists[0];
         var budgets = moment?.Over(Budget.Kind, lists[1]) ?? lists[1];
         return Of(pods, deployments, budgets, lists[2], lists[3]);

@@ -24,7 +24,7 @@ internal static class DiskData
         var node = await api.NodeAsync(name, cancellationToken) ?? new() { Metadata = new() { Name = name, Labels = labels } };
 
         var pods = await api.PodsOnAsync(name, cancellationToken);
-        var volumes = await api.ItemsAsync("/api/v1/persistentvolumes", cancellationToken);
+        var volumes = await api.ItemsAsync(ApiPath.List<V1PersistentVolume>(), cancellationToken);
         var local = volumes
             .Where(volume => (volume["spec"]?["local"] ?? volume["spec"]?["hostPath"]) is not null)
             .Select(volume => KubernetesJson.Deserialize<V1PersistentVolume>(volume.ToJsonString()))
@@ -91,7 +91,7 @@ internal static class DiskData
         if (pod.GetController() is not { } owner || pod.CreationTimestamp()?.ToUniversalTime() < listedAt.UtcDateTime)
             return false;
 
-        var path = $"/apis/{owner.ApiVersion}/namespaces/{pod.Namespace()}/{owner.Kind.ToLowerInvariant()}s/{owner.Name}";
+        var path = ApiPath.List(owner.ApiVersion, ApiPath.PluralOf(owner.Kind)).In(pod.Namespace()).Below(owner.Name);
         var controller = await api.GetAsync(path, cancellationToken);
         return controller?["metadata"]?["creationTimestamp"]?.GetValue<DateTimeOffset>() <= listedAt;
     }

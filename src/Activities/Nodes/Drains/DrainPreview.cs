@@ -164,7 +164,7 @@ internal sealed class DrainPreview
         const string Kind = "DaemonSet";
         var end = FutureCluster.Now(scope).Settled();
         var nodes = new FutureNodes(present, end).List();
-        var sets = end.Over(Kind, await api.ItemsAsync("/apis/apps/v1/daemonsets", scope.CancellationToken));
+        var sets = end.Over(Kind, await api.ItemsAsync(ApiPath.List<V1DaemonSet>(), scope.CancellationToken));
         foreach (var set in sets.Where(set => !set.IsAppliedByUs()))
         {
             var id = FutureCluster.IdOf(set) with { Kind = Kind };

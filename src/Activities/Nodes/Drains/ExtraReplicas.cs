@@ -277,7 +277,7 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
             return false;
 
         var space = workload.Id.Namespace;
-        foreach (var service in await api.ItemsAsync($"/api/v1/namespaces/{space}/services", _token))
+        foreach (var service in await api.ItemsAsync(ApiPath.List<V1Service>(space), _token))
         {
             var selector = service["spec"]?["selector"] as JsonObject;
             var selected = ready.FindAll(pod => selector?.Count > 0 && LabelRules.HaveAll(pod.Metadata.Labels, selector));
@@ -293,8 +293,7 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
 
     private async Task<bool> HasEndpointAsync(JsonObject service, List<V1Pod> pods)
     {
-        var path = $"/apis/discovery.k8s.io/v1/namespaces/{pods[0].Namespace()}/endpointslices"
-            + $"?labelSelector=kubernetes.io%2Fservice-name%3D{Workload.NameOf(service)}";
+        var path = ApiPath.List<V1EndpointSlice>(pods[0].Namespace()).WithLabels($"kubernetes.io/service-name={Workload.NameOf(service)}");
         var slices = await api.ItemsAsync(path, _token);
 
         return slices

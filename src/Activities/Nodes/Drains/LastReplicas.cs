@@ -122,7 +122,7 @@ internal sealed class LastReplicas(ClusterScope scope, KubernetesApi api, LastRe
         var reservations =
             from replicas in workloads
             from name in replicas.Controller.Strings("spec.template.spec.volumes.persistentVolumeClaim.claimName")
-            select (replicas.Id, $"/api/v1/namespaces/{replicas.Id.Namespace}/persistentvolumeclaims/{name}");
+            select (replicas.Id, ApiPath.Of<V1PersistentVolumeClaim>(replicas.Id.Namespace, name));
         var bound = new HashSet<WorkloadId>();
         foreach (var (id, path) in reservations)
         {

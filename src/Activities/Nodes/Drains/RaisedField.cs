@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Workloads;
 
@@ -25,7 +26,7 @@ internal sealed record RaisedField(string Path, string Uid, string Name, int Fro
         if (workload.Autoscalers is not [var autoscaler])
             return [replicas];
 
-        var path = $"/apis/autoscaling/v2/namespaces/{space}/horizontalpodautoscalers/{Workload.NameOf(autoscaler)}";
+        var path = ApiPath.Of<V2HorizontalPodAutoscaler>(space, Workload.NameOf(autoscaler));
         RaisedField[] limits = [Of(path, autoscaler, Maximum, wanted), Of(path, autoscaler, Minimum, wanted)];
         return [.. limits.Where(limit => limit.From < wanted), replicas with { IsAutoscaled = true }];
     }
@@ -72,7 +73,7 @@ internal sealed record RaisedField(string Path, string Uid, string Name, int Fro
     }
 
     private static string PathOf(WorkloadId deployment) =>
-        $"/apis/apps/v1/namespaces/{deployment.Namespace}/deployments/{deployment.Name}";
+        ApiPath.Of<V1Deployment>(deployment.Namespace, deployment.Name);
 
     private static string UidOf(JsonObject live) => $"{live["metadata"]!["uid"]}";
 

@@ -1,5 +1,4 @@
 using Masterplan.Activities.Clusters.Records;
-using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Nodes.Ignition;

@@ -117,7 +117,7 @@ internal sealed class RunCleanup(
     {
         var token = scope.CancellationToken;
         var extras = await scope.Service<DrainRecords>().ReplicasAsync(scope.Cluster, token);
-        foreach (var deployment in await api.ItemsAsync("/apis/apps/v1/deployments", token))
+        foreach (var deployment in await api.ItemsAsync(ApiPath.List<V1Deployment>(), token))
         {
             var metadata = deployment["metadata"]!;
             var id = new WorkloadId(WorkloadId.Deployment, $"{metadata["namespace"]}", $"{metadata["name"]}");

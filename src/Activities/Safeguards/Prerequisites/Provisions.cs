@@ -146,7 +146,7 @@ internal static class Provisions
             return false;
 
         var first = AddOn.All.First(addOn => addOn.PrecedesWorkers && addOn.IsWanted(scope.Plan.Spec));
-        return await api.GetAsync(ObjectPath.Of(first.Render(scope.Plan)[0]), scope.CancellationToken) is not null;
+        return await api.GetAsync(ApiPath.Of(first.Render(scope.Plan)[0]), scope.CancellationToken) is not null;
     }
 
     private static async Task<Progress> WaitUntilJoinedAsync(ClusterScope scope, string worker)

@@ -91,7 +91,7 @@ public sealed class DeleteObjects : ObjectSelection, IPreviewed
         var key = found.Key;
         if (!IsPod(key))
         {
-            await api.DeleteAsync($"{found.Path}?propagationPolicy=Background", token);
+            await api.DeleteInBackgroundAsync(found.Path, token);
             return null;
         }
 

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Masterplan.Activities.Nodes.Programs;
 
 namespace Masterplan.Activities.Workflows.Runbooks;
 

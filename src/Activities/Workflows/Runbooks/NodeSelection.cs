@@ -1,3 +1,4 @@
+using k8s.Models;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
@@ -67,7 +68,7 @@ public abstract class NodeSelection : ClusterActivity, IMayFail
     private static async Task<IEnumerable<string>> LabelledAsync(ClusterScope scope, string selector)
     {
         var api = await scope.AnyApiServerAsync();
-        var path = $"/api/v1/nodes?labelSelector={Uri.EscapeDataString(selector)}";
+        var path = ApiPath.List<V1Node>().WithLabels(selector);
         var nodes = await api.ItemsAsync(path, scope.CancellationToken);
         return nodes.Select(node => $"{node["metadata"]!["name"]}");
     }

@@ -11,7 +11,7 @@ internal sealed record ObjectKind(string ApiVersion, string Kind, string Plural,
     public static async Task<ObjectKind> FindAsync(KubernetesApi api, string text, CancellationToken token)
     {
         var parts = text.Split('.', 2);
-        var groups = (await api.GetAsync("/apis", token))?["groups"] as JsonArray ?? [];
+        var groups = (await api.GetAsync(ApiPath.Groups, token))?["groups"] as JsonArray ?? [];
         var versions = groups
             .Where(group => parts.Length == 1 || $"{group!["name"]}" == parts[1])
             .SelectMany(group => group!["versions"]!.AsArray())
@@ -22,7 +22,7 @@ internal sealed record ObjectKind(string ApiVersion, string Kind, string Plural,
         {
             try
             {
-                var resources = (await api.GetAsync(RootOf(version), token))?["resources"] as JsonArray ?? [];
+                var resources = (await api.GetAsync(ApiPath.OfVersion(version), token))?["resources"] as JsonArray ?? [];
                 if (resources.FirstOrDefault(resource => IsCalled(resource!, parts[0])) is { } found)
                     return new(version, $"{found["kind"]}", $"{found["name"]}", (bool)found["namespaced"]!);
             }
@@ -38,13 +38,7 @@ internal sealed record ObjectKind(string ApiVersion, string Kind, string Plural,
     }
 
     /// <summary>An empty namespace means all.</summary>
-    public string PathIn(string space)
-    {
-        if (!IsNamespaced || space.Length == 0)
-            return $"{RootOf(ApiVersion)}/{Plural}";
-
-        return $"{RootOf(ApiVersion)}/namespaces/{Uri.EscapeDataString(space)}/{Plural}";
-    }
+    public ApiPath PathIn(string space) => ApiPath.List(ApiVersion, Plural).InOrAll(IsNamespaced ? space : null);
 
     /// <summary>The items of a list lack their kind.</summary>
     public FoundObject Describe(JsonObject item)
@@ -52,10 +46,8 @@ internal sealed record ObjectKind(string ApiVersion, string Kind, string Plural,
         (item["apiVersion"], item["kind"]) = (ApiVersion, Kind);
         item["metadata"]!.AsObject().Remove("managedFields");
         var key = ObjectKey.Of(item, "");
-        return new(key, $"{PathIn(key.Namespace)}/{Uri.EscapeDataString(key.Name)}", item);
+        return new(key, PathIn(key.Namespace).Below(key.Name), item);
     }
-
-    private static string RootOf(string version) => version == "v1" ? "/api/v1" : $"/apis/{version}";
 
     private static bool IsCalled(JsonNode resource, string name)
     {

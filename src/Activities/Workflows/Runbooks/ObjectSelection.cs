@@ -77,8 +77,7 @@ public abstract class ObjectSelection : ClusterActivity, IMayFail
         if (name.Length > 0)
             fields = $"metadata.name={name},{fields}".TrimEnd(',');
 
-        var labels = Uri.EscapeDataString(values.GetSelector(Label, "Label"));
-        var path = $"{kind.PathIn(space)}?labelSelector={labels}&fieldSelector={Uri.EscapeDataString(fields)}";
+        var path = kind.PathIn(space).WithLabels(values.GetSelector(Label, "Label")).WithFields(fields);
         await foreach (var item in api.PagesAsync(path, scope.CancellationToken, size: 500))
             yield return kind.Describe(item);
     }

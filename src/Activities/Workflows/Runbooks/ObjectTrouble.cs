@@ -79,8 +79,8 @@ internal sealed class ObjectTrouble(KubernetesApi api, CancellationToken token)
 
     private async Task<string?> LastWarningAsync(string space, string kind, string name)
     {
-        var selector = Uri.EscapeDataString($"involvedObject.name={name},involvedObject.kind={kind},type=Warning");
-        var events = await api.ItemsAsync($"/api/v1/namespaces/{space}/events?fieldSelector={selector}", token);
+        var selector = $"involvedObject.name={name},involvedObject.kind={kind},type=Warning";
+        var events = await api.ItemsAsync(ApiPath.List<Corev1Event>(space).WithFields(selector), token);
         return events.MaxBy(one => one.String("lastTimestamp"), StringComparer.Ordinal)?.String("message");
     }
 }

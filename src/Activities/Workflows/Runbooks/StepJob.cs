@@ -18,11 +18,9 @@ internal sealed class StepJob(KubernetesApi api, string space, string id, Cancel
 
     public string Name => $"masterplan-{id}";
 
-    private string Scope => $"namespaces/{Uri.EscapeDataString(space)}";
+    private ApiPath Path => ApiPath.Of<V1Job>(space, Name);
 
-    private string Path => $"/apis/batch/v1/{Scope}/jobs/{Name}";
-
-    private string SecretPath => $"/api/v1/{Scope}/secrets/{Name}";
+    private ApiPath SecretPath => ApiPath.Of<V1Secret>(space, Name);
 
     /// <summary>Null until the step's own container has ended.</summary>
     public static int? ExitCodeOf(V1Pod? pod) => pod?.StateOf(Container)?.Terminated?.ExitCode;
@@ -54,7 +52,7 @@ internal sealed class StepJob(KubernetesApi api, string space, string id, Cancel
     /// <summary>The pod of an earlier Job with this name may still exist.</summary>
     public async Task<V1Pod?> FindPodAsync(JsonObject job)
     {
-        var pods = await api.PodsAtAsync($"/api/v1/{Scope}/pods?labelSelector=job-name%3D{Name}", cancellationToken);
+        var pods = await api.PodsAtAsync(ApiPath.List<V1Pod>(space).WithLabels($"job-name={Name}"), cancellationToken);
         return pods.FirstOrDefault(pod => pod.OwnerReferences()?.Any(owner => owner.Uid == UidOf(job)) == true);
     }
 
@@ -68,7 +66,7 @@ internal sealed class StepJob(KubernetesApi api, string space, string id, Cancel
             return waiting?.Message ?? unschedulable?.Message ?? "";
         }
 
-        var path = $"/api/v1/{Scope}/events?fieldSelector=reason%3DFailedCreate";
+        var path = ApiPath.List<Corev1Event>(space).WithFields("reason=FailedCreate");
         var events = await api.ItemsAsync(path, cancellationToken);
         var refusal = events.LastOrDefault(one => $"{one["involvedObject"]?["name"]}" == Name);
         return $"{refusal?["message"]}";
@@ -79,7 +77,8 @@ internal sealed class StepJob(KubernetesApi api, string space, string id, Cancel
         if (pod is null)
             return "";
 
-        var path = $"/api/v1/{Scope}/pods/{pod.Name()}/log?container={Container}&tailLines=500&limitBytes=1000000";
+        var path = ApiPath.Of<V1Pod>(space, pod.Name()).Below("log")
+            .With("container", Container).With("tailLines", 500).With("limitBytes", 1_000_000);
         return await api.FindTextAsync(path, cancellationToken) ?? "";
     }
 
@@ -88,7 +87,7 @@ internal sealed class StepJob(KubernetesApi api, string space, string id, Cancel
     public async Task DeleteAsync()
     {
         await DeleteSecretAsync();
-        await api.DeleteAsync($"{Path}?propagationPolicy=Background", cancellationToken);
+        await api.DeleteInBackgroundAsync(Path, cancellationToken);
     }
 
     private static string UidOf(JsonObject job) => $"{job["metadata"]!["uid"]}";

@@ -36,8 +36,8 @@ internal sealed record NodeDetail(V1Node? Node, IReadOnlyList<NodePod> Pods, IRe
         if (await api.NodeAsync(name, cancellationToken) is not { } node)
             return new(null, [], [], "The node has not registered with Kubernetes. The log of its kubelet may say why.");
 
-        var selector = Uri.EscapeDataString($"involvedObject.kind=Node,involvedObject.name={name}");
-        var events = (await api.ItemsAsync($"/api/v1/events?fieldSelector={selector}", cancellationToken)).Select(NodeEvent.Of);
+        var selector = $"involvedObject.kind=Node,involvedObject.name={name}";
+        var events = (await api.ItemsAsync(ApiPath.List<Corev1Event>().WithFields(selector), cancellationToken)).Select(NodeEvent.Of);
         var pods = (await api.PodsOnAsync(name, cancellationToken)).Select(NodePod.Of);
         return new(node, [.. pods.OrderBy(pod => pod.IsWell)], [.. events.OrderByDescending(one => one.At).Take(MostEvents)]);
     }

@@ -1,6 +1,5 @@
 extern alias JsonEverything;
 
-using System.Text.Json;
 using Masterplan.Rehearsal.Kubernetes.Api;
 using Patch = JsonEverything::Json.Patch.JsonPatch;
 

@@ -1,4 +1,3 @@
-using System.Text.Unicode;
 using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Runtime.Activities.Http;

@@ -1,5 +1,4 @@
 using Masterplan.Activities.Backups;
-using Masterplan.Activities.Certificates.KeyRings;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Etcd.Backups;

@@ -103,6 +103,14 @@ public sealed class LayersTests
     }
 
     [Fact]
+    public void Only_one_type_builds_the_paths_of_the_Kubernetes_API() =>
+        Sources.Types
+            .Where(type => type.IsIn("src/Activities") && Regex.IsMatch(type.Code, "\"/apis?[/\"]|/namespaces/{|Selector={|%3D"))
+            .Select(type => type.Definition.Name)
+            .Distinct()
+            .ShouldBe(["ApiPath", "Selection"], ignoreOrder: true, "Selection names keys of etcd.");
+
+    [Fact]
     public void No_project_imports_our_namespaces_for_all_its_files() =>
         Directory.GetDirectories(Repository.PathOf("src"))
             .SelectMany(project => Directory.GetFiles(project, "*.csproj"))

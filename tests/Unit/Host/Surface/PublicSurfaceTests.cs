@@ -1,4 +1,3 @@
-using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale;
 using Masterplan.Host.Tests.Web;

@@ -21,11 +21,11 @@ public sealed class StoredKeysTests
     [InlineData("/registry/example.org/services/shop/web", "/apis/example.org/v1/namespaces/shop/services/web")]
     [InlineData("/registry/minions/prod-worker-1", "/api/v1/nodes/prod-worker-1")]
     [InlineData("/registry/deployments/shop/web", "/apis/apps/v1/namespaces/shop/deployments/web")]
-    [InlineData("/registry/clusterroles/system:node", "/apis/rbac.authorization.k8s.io/v1/clusterroles/system%3Anode")]
+    [InlineData("/registry/clusterroles/system:node", "/apis/rbac.authorization.k8s.io/v1/clusterroles/system:node")]
     public void A_key_leads_to_its_object(string key, string path)
     {
         var (resource, ids) = new StoredKeys([key], Resources).Served.ShouldHaveSingleItem();
-        resource.PathOf(ids.ShouldHaveSingleItem().Key).ShouldBe(path);
+        resource.PathOf(ids.ShouldHaveSingleItem().Key).ToString().ShouldBe(path);
     }
 
     [Fact]

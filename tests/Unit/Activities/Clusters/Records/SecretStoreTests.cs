@@ -1,5 +1,4 @@
 using System.Text;
-using Masterplan.Activities.Certificates.KeyRings;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Tests.Support;
 using Microsoft.AspNetCore.DataProtection;

@@ -1,6 +1,6 @@
 using Masterplan.Activities.Clusters.Specs;
-using Masterplan.Activities.Kubernetes;
 using NJsonSchema;
+using YamlDotNet.Serialization;
 
 namespace Masterplan.Activities.Tests.Clusters.Specs;
 
@@ -60,6 +60,8 @@ public sealed class ClusterSpecSchemaTests
     private static async Task<IReadOnlyCollection<NJsonSchema.Validation.ValidationError>> FaultsAsync(string yaml)
     {
         var schema = await JsonSchema.FromJsonAsync(ClusterSpecSchema.Generate(), TestContext.Current.CancellationToken);
-        return [.. schema.Validate(YamlObjects.Parse(yaml).Single().ToJsonString())];
+        // Editors read YAML 1.2, in which "off" is a string.
+        var values = new DeserializerBuilder().WithAttemptingUnquotedStringTypeDeserialization().Build().Deserialize(yaml);
+        return [.. schema.Validate(System.Text.Json.JsonSerializer.Serialize(values))];
     }
 }

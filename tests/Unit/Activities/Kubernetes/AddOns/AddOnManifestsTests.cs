@@ -32,7 +32,7 @@ public sealed class AddOnManifestsTests
     {
         var objects = AddOnManifests.RenderAll(name, TestPlans.Plan("kubernetes: {serviceCidr: 10.96.0.0/16, clusterDomain: corp.example}\nworkers: {count: 1}" + Autoscaler));
         objects.ShouldNotBeEmpty();
-        objects.Select(ObjectPath.Of).ShouldBeUnique();
+        objects.Select(ApiPath.Of).ShouldBeUnique();
         objects.ShouldAllBe(manifest => !manifest.ToJsonString(null).Contains("{{", StringComparison.Ordinal));
     }
 

@@ -54,7 +54,7 @@ public sealed class ExposedServicesTests
     {
         var service = Service("a", "{port: 5432, targetPort: pg, nodePort: 31000}");
         var changes = Changes(service);
-        changes.Select(change => (change.Path, change.IsStatus)).ShouldBe(
+        changes.Select(change => ($"{change.Path}", change.IsStatus)).ShouldBe(
             [("/api/v1/namespaces/default/services/a-workers", false), ("/api/v1/namespaces/default/services/a-workers", true), ("/api/v1/namespaces/default/services/a", true)]);
         changes[0].Content!["spec"]!["ports"]!.ToJsonString().ShouldBe("""[{"port":5432,"targetPort":"pg"}]""");
         changes[1].Content!["loadBalancer"]!.ToJsonString().ShouldBe("""{"ingress":[{"ip":"192.0.2.101"},{"ip":"192.0.2.102"}]}""");
@@ -64,7 +64,7 @@ public sealed class ExposedServicesTests
         (companion["status"], service["status"]) = (changes[1].Content, changes[2].Content);
         Changes(service, companion).ShouldBeEmpty();
         service["spec"]!["type"] = "ClusterIP";
-        Changes(service, companion).ShouldHaveSingleItem().ShouldBe(new("/api/v1/namespaces/default/services/a-workers", null));
+        Changes(service, companion).ShouldHaveSingleItem().ShouldBe(new(ApiPath.Of<k8s.Models.V1Service>("default", "a-workers"), null));
     }
 
     [Fact]
@@ -83,7 +83,7 @@ public sealed class ExposedServicesTests
         var own = Service("a-workers", "{port: 7078}");
         own["spec"]!["type"] = "ClusterIP";
         var changes = Changes(Service("a", "{port: 7077}"), own);
-        changes.ShouldNotContain(change => change.Path.EndsWith("/a-workers"));
+        changes.ShouldNotContain(change => $"{change.Path}".EndsWith("/a-workers"));
         changes[0].Content!["message"]!.ToString().ShouldStartWith("Masterplan needs the name 'a-workers'");
     }
 
@@ -105,7 +105,7 @@ public sealed class ExposedServicesTests
         var (published, refused, foreign) = (Service("a", "{port: 1}"), Service("b", "{port: 22}"), Service("c", "{port: 3}"));
         (refused["status"], foreign["status"]) = (Changes(refused)[^1].Content, Changes(published)[^1].Content);
         ExposedServices.Changes([published, Companion("a", 1), refused, foreign], [], ElasticIps, Workers, DateTimeOffset.UnixEpoch)
-            .Select(change => (change.Path.Split('/')[^1], change.IsStatus)).ShouldBe([("a", true), ("b", true), ("a-workers", false)]);
+            .Select(change => ($"{change.Path}".Split('/')[^1], change.IsStatus)).ShouldBe([("a", true), ("b", true), ("a-workers", false)]);
     }
 
     private static JsonObject Companion(string owner, int port, bool listens = true)

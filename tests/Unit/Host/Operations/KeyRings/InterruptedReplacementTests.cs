@@ -1,4 +1,3 @@
-using Masterplan.Activities.Certificates.KeyRings;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Host.Tests.Server.Exports;
 using Masterplan.Host.Tests.Server.Formats;

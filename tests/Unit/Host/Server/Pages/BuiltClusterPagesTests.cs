@@ -69,9 +69,9 @@ public sealed partial class BuiltClusterPagesTests(BuiltCluster built) : IClassF
     [Fact]
     public async Task A_link_fills_a_field_but_neither_a_spec_nor_a_confirmation()
     {
-        (await Server.PageAsync("/clusters/demo/worker?nodes=gone", AccessRole.Operator)).ShouldContain("nodes=\"gone\" selected");
+        (await Server.PageAsync("/clusters/demo/worker?nodes=gone", AccessRole.Operator)).ShouldContain("value=\"gone\" selected");
         (await Server.PageAsync("/clusters/demo/spec?spec=planted", AccessRole.Operator)).ShouldNotContain("planted");
-        (await Server.PageAsync("/clusters/demo/teardown?typedName=demo", AccessRole.Operator)).ShouldNotContain("typedName=\"demo\"");
+        (await Server.PageAsync("/clusters/demo/teardown?typedName=demo", AccessRole.Operator)).ShouldNotContain("value=\"demo\"");
     }
 
     [Fact]
