@@ -3,7 +3,7 @@ using k8s.Models;
 
 namespace Masterplan.Activities.Kubernetes;
 
-/// <summary>An address at the API server. KubernetesClient's models know their group, version and plural. All values are escaped.</summary>
+/// <summary>An address at the API server. KubernetesClient's models know their group, version and kind. All values are escaped.</summary>
 internal sealed record ApiPath
 {
     private ApiPath(string root) => Root = root;
@@ -85,6 +85,6 @@ internal sealed record ApiPath
         public static ApiPath Path { get; } = Read(typeof(T).GetCustomAttribute<KubernetesEntityAttribute>()!);
 
         private static ApiPath Read(KubernetesEntityAttribute entity) =>
-            List($"{entity.Group}/{entity.ApiVersion}".TrimStart('/'), entity.PluralName ?? PluralOf(entity.Kind));
+            List($"{entity.Group}/{entity.ApiVersion}".TrimStart('/'), PluralOf(entity.Kind));
     }
 }

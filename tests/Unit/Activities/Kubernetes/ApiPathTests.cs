@@ -12,13 +12,14 @@ public sealed class ApiPathTests
         string[] paths =
         [
             ApiPath.List<V1Node>(), ApiPath.List<Corev1Event>("shop"), ApiPath.Of<V2HorizontalPodAutoscaler>("shop", "web"),
-            ApiPath.Of<V1ClusterRoleBinding>("system:node"), ApiPath.List<V1Ingress>().InOrAll(""),
+            ApiPath.Of<V1ClusterRoleBinding>("system:node"), ApiPath.List<V1Ingress>().InOrAll(""), ApiPath.List<V1TokenReview>(),
         ];
 
         paths.ShouldBe(
         [
             "/api/v1/nodes", "/api/v1/namespaces/shop/events", "/apis/autoscaling/v2/namespaces/shop/horizontalpodautoscalers/web",
             "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/system:node", "/apis/networking.k8s.io/v1/ingresses",
+            "/apis/authentication.k8s.io/v1/tokenreviews",
         ]);
     }
 
