@@ -1,4 +1,4 @@
-namespace Masterplan.Activities.Safeguards.Frames;
+namespace Masterplan.Activities;
 
 // In the root namespace, it hides Elsa's interface of the same name.
 /// <summary>Only our runtime uses it. Elsa finds the steps of an activity in its public properties.</summary>
