@@ -34,9 +34,9 @@ internal sealed class RequestChecks(ClusterScope scope, KubernetesApi? api)
         var address = new UriBuilder(check.Url);
         if (check is PrometheusCheckSpec prometheus)
         {
-            var route = ApiPath.List("v1", "query");
+            const string Route = "/api/v1/query";
             var path = address.Path.TrimEnd('/');
-            address.Path = path.EndsWith(route, StringComparison.Ordinal) ? path : path + route;
+            address.Path = path.EndsWith(Route, StringComparison.Ordinal) ? path : path + Route;
             address.Query = $"{address.Query}&query={Uri.EscapeDataString(prometheus.Query)}".TrimStart('?', '&');
         }
 

@@ -10,8 +10,7 @@ internal sealed record ProbePageAddOn() : AddOn(Id, "the probe's page")
 {
     public const string Id = "probe-page";
 
-    public static readonly ApiPath Ingress =
-        ApiPath.Of<V1Ingress>("kube-system", "masterplan-probe");
+    public static readonly ApiPath Ingress = ApiPath.Of<V1Ingress>("kube-system", "masterplan-probe");
 
     public override AddOnPlacement Placement => AddOnPlacement.AnyNode;
 

@@ -105,10 +105,10 @@ public sealed class LayersTests
     [Fact]
     public void Only_one_type_builds_the_paths_of_the_Kubernetes_API() =>
         Sources.Types
-            .Where(type => type.IsIn("src/Activities") && Regex.IsMatch(type.Code, "\"/apis?[/\"]|/namespaces/{|Selector={|%3D"))
+            .Where(type => type.IsIn("src/Activities") && Regex.IsMatch(type.Code, "\"/apis?[/\"](?!v1/query)|/namespaces/{|Selector={|%3D"))
             .Select(type => type.Definition.Name)
             .Distinct()
-            .ShouldBe(["ApiPath", "Selection"], ignoreOrder: true, "Selection names keys of etcd.");
+            .ShouldBe(["ApiPath", "Selection"], ignoreOrder: true, "Selection names keys of etcd, and /api/v1/query is Prometheus'.");
 
     [Fact]
     public void No_project_imports_our_namespaces_for_all_its_files() =>
