@@ -52,6 +52,10 @@ internal static class ConditionAlerts
         if (status.Conditions.Any(whole => whole.IsUnknown && key.StartsWith($"{whole.Key}/", StringComparison.Ordinal)))
             return false;
 
+        // A machine that a run is replacing has no condition until it is built.
+        if (status.Nodes.Any(node => key == MachineRule.KeyOf(node.Name)))
+            return false;
+
         // The subject is gone, unless an unread part or a fault of the same family hides it.
         var family = $"{key.Split('/')[0]}/";
         return !status.Conditions.Any(condition => condition.HarmsHealth

@@ -37,6 +37,16 @@ public sealed class ConditionAlertsTests
         ConditionAlerts.Resolves(Well with { Conditions = [condition] }, "found/demo/disk/a").ShouldBe(isResolved);
     }
 
+    [Theory]
+    [InlineData("demo-master-4", false)]
+    [InlineData("demo-master-1", true)]
+    public void The_alert_of_a_machine_without_a_condition_ends_only_if_its_node_has_left_the_spec(string planned, bool isResolved)
+    {
+        var status = Well with { Nodes = [new(planned, "master", "192.0.2.4", "", ClusterNode.NotRegistered)] };
+
+        ConditionAlerts.Resolves(status, "found/demo/machine/demo-master-4").ShouldBe(isResolved);
+    }
+
     [Fact]
     public void A_cluster_of_which_nothing_was_seen_is_not_healthy() => Well.Health.ShouldNotBe(HealthVerdict.Healthy);
 
