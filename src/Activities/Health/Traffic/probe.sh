@@ -277,6 +277,7 @@ dropping_rules() {
     local targets='DROP|REJECT|NOTRACK|CT --notrack'
     [[ $* == *pod-source,* ]] && targets+='|MASQUERADE|SNAT'
     iptables-save -c | awk -v "harms=-j ($targets)" '/^\*/ { table = substr($0, 2) }
+        /! -d .*-j (MASQUERADE|SNAT)/ { next } # Such a rule lets pods reach addresses outside their network.
         $0 ~ harms && !/KUBE-|CILIUM|FLANNEL-|CNI-|masterplan-wg-|169\.254\.169\.254/ { $2 = table; print }'
 }
 

@@ -23,7 +23,7 @@ public sealed class ProbeScriptTests : IDisposable
         PathKinds.Dns, PathKinds.DnsServer, PathKinds.Ingress,
     ];
 
-    private readonly FakePrograms _node = new("timeout", "grep");
+    private readonly FakePrograms _node = new("timeout", "grep", "awk", "sed");
 
     public ProbeScriptTests()
     {
@@ -165,11 +165,19 @@ public sealed class ProbeScriptTests : IDisposable
     public async Task A_packet_between_pods_must_keep_its_source_address(string entry, string result, string detail)
     {
         _node.Write("conntrack", $"case $1 in -C) echo 12 ;; *) echo '{entry}'; echo 'flow entries have been shown.' >&2 ;; esac");
-        _node.Write("grep", "case \"$*\" in *Na*) echo /proc/self/status ;; *) echo /proc/1/cgroup ;; esac");
+        _node.Write("grep", "case \"$*\" in *Na*) echo /proc/self/status ;; *cgroup*) echo /proc/1/cgroup ;; *) exec /bin/grep \"$@\" ;; esac");
+        _node.Write("iptables-save", """
+            echo '*nat'
+            echo "[$$:0] -A POSTROUTING -o flannel.1 -j MASQUERADE"
+            echo "[$$:0] -A POSTROUTING -s 10.0.0.0/16 ! -d 10.0.0.0/16 -j MASQUERADE --random-fully"
+            echo "[$$:0] -A FLANNEL-POSTRTG -s 10.0.0.0/16 -j MASQUERADE"
+            """);
 
-        var path = (await ProbeAsync(["pod-source"], pod: "1234")).Paths.ShouldHaveSingleItem().Path;
+        var answer = await ProbeAsync(["pod-source"], pod: "1234");
 
+        var path = answer.Paths.ShouldHaveSingleItem().Path;
         (path.Result, path.Detail).ShouldBe((result, detail));
+        answer.Network.DroppingRules.ShouldBe(result == "fails" ? ["nat POSTROUTING -o flannel.1 -j MASQUERADE"] : []);
     }
 
     [Fact]
