@@ -301,7 +301,7 @@ public sealed class PreflightCloud : ClusterActivity, IPreviewed
         var (built, lost) = await LostMasters.FindAsync(scope);
         if (await MovedMachines.FindMembersAsync(scope) is [var first, ..] moved)
         {
-            var (command, effect) = MovedMachines.RemedyOf(scope.Cluster, built.Count - lost.Count, moved);
+            var (command, effect) = MovedMachines.RemedyOf(scope.Cluster, lost.Count == 0 ? built.Count : 0, moved);
             var problem = $"{first} `masterplan {command}` {effect}.";
             throw new ConfigurationException($"Cluster '{scope.Cluster}'", "", problem);
         }

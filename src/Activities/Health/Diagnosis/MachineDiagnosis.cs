@@ -5,7 +5,7 @@ using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Health.Diagnosis;
 
-/// <summary>Asks the observer and the rule of `status` whether a machine for which a step waits is stopped, deleted or silent.</summary>
+/// <summary>Asks the observer and the rule of `status` whether a machine for which a step waits is lost.</summary>
 internal static class MachineDiagnosis
 {
     public static async Task<LostMachines?> FindAsync(ClusterScope scope, Cause cause)
@@ -25,7 +25,10 @@ internal static class MachineDiagnosis
             return null;
 
         var text = string.Join(' ', lost.Select(condition => condition.Cause));
-        var blocking = lost.Select(condition => condition.Loss!).Where(loss => suspects.Blocks(loss.Node)).ToList();
+
+        // The remedy for a moved member replaces the other lost masters too.
+        var losses = lost.Select(condition => condition.Loss!).OrderByDescending(loss => loss is Cause.MemberMoved).ToList();
+        var blocking = losses.FindAll(loss => suspects.Blocks(loss.Node));
         var deleted = blocking.FindAll(loss => loss is not (Cause.MachineStopped or Cause.MachineSilent));
         var final = deleted.Find(loss => loss is Cause.QuorumLost || suspects.Needs(loss.Node));
         if (final is not null)

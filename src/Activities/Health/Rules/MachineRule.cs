@@ -149,15 +149,21 @@ internal sealed class MachineRule : IHealthRule
 
     private static Condition Moved(ClusterSnapshot snapshot, MovedMachine machine, List<MovedMachine> all)
     {
-        // Without an API server, too few members are left for a replacement.
-        var members = snapshot.ApiServer is null
-            ? 0
-            : snapshot.Members.Count(member => !snapshot.IsAbsent(member));
-        var (command, effect) = MovedMachines.RemedyOf(snapshot.Cluster, members, all);
-        return Of(machine.Name)
+        // A replacement needs an API server, and waits for each other master that still has an instance.
+        var others = snapshot.Members.Where(member => member != machine.Name);
+        var isAlone = snapshot.ApiServer is not null && !others.Any(snapshot.IsLost);
+        var (command, effect) = MovedMachines.RemedyOf(snapshot.Cluster, isAlone ? snapshot.Members.Count : 0, all);
+        Cause.OfNode loss = machine.HasLeftEtcd ? new Cause.MemberMoved(machine.Name) : new Cause.MachineMoved(machine.Name);
+        return (Of(machine.Name) with { Loss = loss })
             .Fails("A machine has another address", $"{machine}")
             .AdviseCommand(command, effect, Remedy.AddressChanged);
     }
+
+    /// <summary>The replacement of one master would wait for a member that has moved.</summary>
+    private static string ReplacementOf(ClusterSnapshot snapshot, string master) =>
+        snapshot.Moved.Exists(machine => machine.HasLeftEtcd)
+            ? $"recover {snapshot.Cluster}"
+            : $"master-replace {snapshot.Cluster} {master}";
 
     private static Condition Hanging(string node, string title) =>
         (Of(node) with { IsOfFailedNode = true, Loss = new Cause.MachineSilent(node) })
@@ -171,7 +177,7 @@ internal sealed class MachineRule : IHealthRule
         if (snapshot.Instances.Value is null)
             return hanging;
 
-        var command = $"master-replace {snapshot.Cluster} {master}";
+        var command = ReplacementOf(snapshot, master);
         var replace = Remedy.Run(Remedy.MasterLost, command);
         if (isAlone)
             return hanging.Advise($"{hanging.Advice} If it is lost, run {Hint.Of(command)}.", Remedy.RestartMachine, replace);
@@ -199,7 +205,7 @@ internal sealed class MachineRule : IHealthRule
     {
         const string Start = "Start it in Exoscale's portal.";
         var (cluster, name) = (snapshot.Cluster, machine.Node.Name);
-        var replace = $"master-replace {cluster} {name}";
+        var replace = ReplacementOf(snapshot, name);
         var absent = Of(name).Fails("A machine does not run", $"{machine}") with
         {
             IsOfFailedNode = true,

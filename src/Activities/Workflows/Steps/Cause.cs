@@ -10,6 +10,9 @@ internal closed record Cause(string Code, string? Detail = null)
 
     public static Cause AllMasters => new MasterAway { NeedsAll = true };
 
+    /// <summary>The machine does not return to its place, however long a step waits for it.</summary>
+    public bool IsLasting => this is MachineDeleted or QuorumLost or MachineMoved or MemberMoved;
+
     [Description("the instance of a node is powered off")]
     public sealed record MachineStopped(string Node) : OfNode("machine-stopped", Node);
 
@@ -18,6 +21,12 @@ internal closed record Cause(string Code, string? Detail = null)
 
     [Description("the instance of a node runs, but does not answer")]
     public sealed record MachineSilent(string Node) : OfNode("machine-silent", Node);
+
+    [Description("the instance of a node has another address than Masterplan has recorded")]
+    public sealed record MachineMoved(string Node) : OfNode("machine-moved", Node);
+
+    [Description("a master has another address than the one by which etcd knows it")]
+    public sealed record MemberMoved(string Node) : OfNode("member-moved", Node);
 
     [Description("half of the masters or more are deleted")]
     public sealed record QuorumLost(string Node) : OfNode("quorum-lost", Node);

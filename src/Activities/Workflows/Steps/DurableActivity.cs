@@ -52,7 +52,7 @@ public abstract partial class DurableActivity : Activity
     protected virtual Task<Progress> ExpireAsync(ActivityExecutionContext context, string last, TimeSpan deadline, Exception? cause,
         CancellationToken cancellationToken)
     {
-        var isHopeless = cause is MasterplanException { Cause: Cause.MachineDeleted or Cause.QuorumLost };
+        var isHopeless = cause is MasterplanException { Cause.IsLasting: true };
         var why = isHopeless ? $"Waiting cannot help: {last}" : $"Not done after {Tempo.Of(context).Limit(deadline)}: {last}";
         if (!context.Get(MayFail))
             throw new NotInTimeException(why, cause) { Cause = cause is null ? null : Causes.Of(cause) };

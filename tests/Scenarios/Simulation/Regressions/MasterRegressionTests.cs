@@ -18,6 +18,14 @@ public sealed class MasterRegressionTests
         .ShouldReachAsync("1 of 3 masters dies | No API server is left | cluster-recovery has succeeded");
 
     [Theory]
+    [Trait("Length", "long")]
+    [InlineData("backup; master-dies master-moves")]
+    [InlineData("backup; master-dies master-moves rotation")]
+    public Task A_lost_master_beside_a_moved_one_is_recovered(string events) => Script
+        .WithLateOperator(masters: 5, events)
+        .ShouldReachAsync("dies | restarts with another address | cluster-recovery has succeeded");
+
+    [Theory]
     [Trait("Needs", "time")]
     [InlineData(3, "rotate-key etcd-stops@1",
         "is suspended | An etcd member is down | rotation has succeeded")]
