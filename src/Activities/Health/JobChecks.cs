@@ -143,8 +143,7 @@ internal sealed class JobChecks(ClusterScope scope, KubernetesApi? api, string l
 
     private async Task<V1ContainerState?> FindStateAsync(KubernetesApi server, JobCheckSpec check)
     {
-        var path = ApiPath.List<V1Pod>(check.Namespace).WithLabels($"job-name={NameOf(check)}");
-        var pods = await server.PodsAtAsync(path, scope.CancellationToken);
+        var pods = await server.PodsAsync(new(check.Namespace, $"job-name={NameOf(check)}"), scope.CancellationToken);
 
         // A container may exit with 0 when its pod is deleted, although it has not passed.
         return pods.FirstOrDefault(pod => pod.Metadata.DeletionTimestamp is null)?.StateOf(ContainerName);

@@ -48,8 +48,8 @@ internal sealed record ApiPath
     /// <summary>The pods that a workload selects by its labels.</summary>
     public static ApiPath PodsOf(JsonObject workload)
     {
-        var labels = workload["spec"]!["selector"]!["matchLabels"]!.AsObject().Select(label => $"{label.Key}={label.Value}");
-        return List<V1Pod>($"{workload["metadata"]!["namespace"]}").WithLabels(string.Join(',', labels));
+        var pods = PodQuery.Of(workload);
+        return List<V1Pod>(pods.Namespace!).WithLabels(pods.Labels!);
     }
 
     /// <summary>The rule of apimachinery's UnsafeGuessKindToResource.</summary>

@@ -26,14 +26,31 @@ internal sealed partial class KubernetesApi
         }
     }
 
+    public async Task<IReadOnlyList<V1Pod>> PodsAsync(PodQuery query, CancellationToken cancellationToken)
+    {
+        var (space, labels, fields, limit) = query;
+        if (space is null)
+        {
+            var all = await Core.ListPodForAllNamespacesAsync(
+                labelSelector: labels, fieldSelector: fields, limit: limit, cancellationToken: cancellationToken);
+            return [.. all.Items];
+        }
+
+        var pods = await Core.ListNamespacedPodAsync(
+            ApiPath.Escape(space), labelSelector: labels, fieldSelector: fields, limit: limit, cancellationToken: cancellationToken);
+        return [.. pods.Items];
+    }
+
+    public Task<IReadOnlyList<V1Pod>> PodsOfAsync(JsonObject workload, CancellationToken cancellationToken) =>
+        PodsAsync(PodQuery.Of(workload), cancellationToken);
+
     public async Task<IReadOnlyList<V1Pod>> PodsOnAsync(string node, CancellationToken cancellationToken = default)
     {
         // An empty name would select all pods that wait for a node.
         if (string.IsNullOrWhiteSpace(node))
             return [];
 
-        var pods = await Core.ListPodForAllNamespacesAsync(fieldSelector: $"spec.nodeName={node}", cancellationToken: cancellationToken);
-        return [.. pods.Items];
+        return await PodsAsync(new(Fields: $"spec.nodeName={node}"), cancellationToken);
     }
 
     /// <summary>Does not wait for the kubelet. False if the pod is gone, or a successor has its name.</summary>
@@ -97,5 +114,16 @@ internal sealed partial class KubernetesApi
             "DELETE" => "Deleting",
             _ => "Requesting",
         };
+    }
+}
+
+/// <summary>Without a namespace, it selects among the pods of all.</summary>
+internal sealed record PodQuery(string? Namespace = null, string? Labels = null, string? Fields = null, int? Limit = null)
+{
+    /// <summary>The pods that a workload selects by its labels.</summary>
+    public static PodQuery Of(JsonObject workload)
+    {
+        var labels = workload["spec"]!["selector"]!["matchLabels"]!.AsObject().Select(label => $"{label.Key}={label.Value}");
+        return new($"{workload["metadata"]!["namespace"]}", string.Join(',', labels));
     }
 }

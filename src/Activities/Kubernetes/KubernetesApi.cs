@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Runtime.CompilerServices;
-using k8s;
 using k8s.Models;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Workflows.Steps;
@@ -48,12 +47,6 @@ internal sealed partial class KubernetesApi(string server, HttpClient http) : ID
         var rows = (await BodyAsync(response, "Listing nodes", cancellationToken))["rows"] as JsonArray ?? [];
         return [.. from row in rows let cells = row!["cells"]! where $"{cells[1]}".Split(',')[0] == "Ready" select $"{cells[0]}"];
     }
-
-    internal async Task<IReadOnlyList<V1Pod>> PodsOfAsync(JsonObject deployment, CancellationToken cancellationToken) =>
-        await PodsAtAsync(ApiPath.PodsOf(deployment), cancellationToken);
-
-    internal async Task<IReadOnlyList<V1Pod>> PodsAtAsync(string path, CancellationToken cancellationToken) =>
-        [.. (await ReadAsync<V1PodList>(path, cancellationToken)).Items];
 
     public async Task<JsonObject?> GetAsync(string path, CancellationToken cancellationToken = default)
     {
@@ -291,12 +284,6 @@ internal sealed partial class KubernetesApi(string server, HttpClient http) : ID
         using var content = Content(manifest, "application/json");
         var collection = path[..path.LastIndexOf('/')];
         return await http.PostAsync($"{collection}?dryRun=All&fieldValidation=Strict", content, token);
-    }
-
-    private async Task<T> ReadAsync<T>(string path, CancellationToken cancellationToken)
-    {
-        using var response = await http.GetAsync(path, cancellationToken);
-        return KubernetesJson.Deserialize<T>(await TextAsync(response, $"Reading '{path}'", cancellationToken));
     }
 
     private static StringContent Content(JsonObject body, string type) =>

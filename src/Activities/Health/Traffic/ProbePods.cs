@@ -12,11 +12,11 @@ namespace Masterplan.Activities.Health.Traffic;
 /// <summary>Shows whether new pods are admitted, and whether they start.</summary>
 internal static class ProbePods
 {
-    public static readonly ApiPath Path = ApiPath.List<V1Pod>(Namespace).WithLabels($"app={Id}");
-    public static readonly ApiPath Pending = ApiPath.List<V1Pod>().WithFields("status.phase=Pending").With("limit", "200");
+    public static readonly PodQuery All = new(Namespace, $"app={Id}");
+    public static readonly PodQuery Pending = new(Fields: "status.phase=Pending", Limit: 200);
+    public static readonly TimeSpan StartTime = TimeSpan.FromMinutes(1);
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(6);
-    private static readonly TimeSpan StartTime = TimeSpan.FromMinutes(1);
 
     public static bool Runs(V1Pod pod) =>
         pod is { Metadata.DeletionTimestamp: null, Status.PodIP: not null } && Workload.IsReady(pod);
@@ -31,7 +31,7 @@ internal static class ProbePods
             return null;
 
         var property = $"ProbePod:{node}";
-        var pods = await api.PodsAtAsync(Path.WithFields($"spec.nodeName={node}"), token);
+        var pods = await api.PodsAsync(All with { Fields = $"spec.nodeName={node}" }, token);
         var pod = pods.MaxBy(one => one.CreationTimestamp());
         var old = scope.Context.GetProperty<string>(property);
         if (old is not null && pod is not null && pod.Uid() != old)
@@ -59,7 +59,7 @@ internal static class ProbePods
         ClusterScope scope, KubernetesApi api, IReadOnlyList<V1Node> nodes, IReadOnlyList<V1Pod> probes)
     {
         var admission = await AdmitAsync(scope, api);
-        var pending = await api.PodsAtAsync(Pending, scope.CancellationToken);
+        var pending = await api.PodsAsync(Pending, scope.CancellationToken);
         var errors = await SandboxErrorsAsync(scope, api, pending);
         var byNode = probes.ToLookup(NodeOf);
         return [admission, .. nodes.Select(Judge)];
@@ -88,7 +88,7 @@ internal static class ProbePods
         if (await api.GetAsync(ApiPath.Of<V1DaemonSet>(Namespace, Id), token) is null)
             return false;
 
-        var pending = await api.PodsAtAsync(Path.WithFields("status.phase=Pending"), token);
+        var pending = await api.PodsAsync(All with { Fields = Pending.Fields }, token);
         var isFull = pending.Any(pod => NodeOf(pod) == node && IsUnschedulable(pod));
         return !isFull && (await AdmitAsync(scope, api)).Result == TrafficPath.Works;
     }

@@ -57,14 +57,13 @@ internal sealed class TrafficTargets
         var addOns = scope.Plan.Spec.AddOns;
         var controller = addOns.Ingress == IngressRules.Traefik ? TraefikAddOn.Namespace : "nginx-ingress";
         var pods = await Task.WhenAll(
-            ListAsync(addOns.TrafficProbe, ProbePods.Path),
-            ListAsync(addOns.CoreDns, ApiPath.List<V1Pod>("kube-system").WithLabels("k8s-app=kube-dns")),
-            ListAsync(addOns.Ingress != IngressRules.None,
-                ApiPath.List<V1Pod>(controller).WithLabels("app in (traefik,nginx-ingress)")));
+            ListAsync(addOns.TrafficProbe, ProbePods.All),
+            ListAsync(addOns.CoreDns, new("kube-system", "k8s-app=kube-dns")),
+            ListAsync(addOns.Ingress != IngressRules.None, new(controller, "app in (traefik,nginx-ingress)")));
         return new(scope.Plan, nodes, pods[0], pods[1], pods[2]);
 
-        async Task<IReadOnlyList<V1Pod>> ListAsync(bool isWanted, string path) =>
-            isWanted ? await api.PodsAtAsync(path, scope.CancellationToken) : [];
+        async Task<IReadOnlyList<V1Pod>> ListAsync(bool isWanted, PodQuery query) =>
+            isWanted ? await api.PodsAsync(query, scope.CancellationToken) : [];
     }
 
     public string AddressOf(string node) =>
@@ -79,6 +78,16 @@ internal sealed class TrafficTargets
     public IEnumerable<string> PodsAround(string node, int reach) => Around(_ringOfPods, node, reach);
 
     public bool HasProbe(string node) => PodOn(node)?.Namespace() == TrafficProbeAddOn.Namespace;
+
+    /// <summary>Each worker has its own Traefik, which can start only when the node is Ready.</summary>
+    public bool AwaitsIngress(string node, DateTimeOffset now)
+    {
+        if (_plan.Spec.AddOns.Ingress != IngressRules.Traefik || _ingress.Exists(pod => pod.Spec.NodeName == node))
+            return false;
+
+        var ready = _nodes[node].Status?.Conditions?.FirstOrDefault(condition => condition.Type == "Ready");
+        return now.UtcDateTime - ready?.LastTransitionTime < ProbePods.StartTime;
+    }
 
     public bool HasBackend(TrafficTest test) => test.Kind switch
     {

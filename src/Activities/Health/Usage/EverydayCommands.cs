@@ -82,7 +82,7 @@ internal sealed class EverydayCommands(UsageProbe probe)
     /// <summary>The pods of a few nodes, which change with each reading.</summary>
     private async Task<List<V1Pod>> ProbePodsAsync(CancellationToken token)
     {
-        var pods = (await Api.ExtractAsync(ProbePods.Path, PodList.Of, token))
+        var pods = (await Api.ExtractAsync(Probes.WithLabels(ProbePods.All.Labels!), PodList.Of, token))
             .FindAll(pod => ProbePods.Runs(pod) && probe.ReadyNodes.Contains(pod.Spec.NodeName));
         var first = Turn.Of(probe.Scope.Clock) % Math.Max(1, pods.Count);
         return [.. pods.Concat(pods).Skip(first).Take(Math.Min(MostNodes, pods.Count))];

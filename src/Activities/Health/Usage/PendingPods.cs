@@ -74,7 +74,7 @@ internal static class PendingPods
     private static async Task<TrafficPath[]> ReadAsync(UsageProbe probe, CancellationToken token)
     {
         var now = probe.Scope.Clock.GetUnshiftedNow().UtcDateTime;
-        var waiting = (await probe.Api.PodsAtAsync(ProbePods.Pending, token))
+        var waiting = (await probe.Api.PodsAsync(ProbePods.Pending, token))
             .Where(pod => pod.DeletionTimestamp() is null && AgeOf(pod) > StartTime)
             .OrderBy(AgeOf)
             .ToList();

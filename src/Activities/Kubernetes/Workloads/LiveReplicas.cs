@@ -46,10 +46,8 @@ internal sealed record LiveReplicas(WorkloadId Id, JsonObject Controller)
     public async Task<LiveReplicas> WithPodsAsync(
         KubernetesApi api, DateTimeOffset now, CancellationToken token)
     {
-        var path = Controller.Field("spec.selector.matchLabels") is JsonObject
-            ? ApiPath.PodsOf(Controller)
-            : ApiPath.List<V1Pod>(Id.Namespace);
-        return With(await api.PodsAtAsync(path, token), now);
+        var query = Controller.Field("spec.selector.matchLabels") is JsonObject ? PodQuery.Of(Controller) : new(Id.Namespace);
+        return With(await api.PodsAsync(query, token), now);
     }
 
     public LiveReplicas With(IEnumerable<V1Pod> pods, DateTimeOffset now)

@@ -21,7 +21,7 @@ internal sealed record PresentCluster(IReadOnlyList<V1Node> Nodes, IReadOnlyList
         .ToLookup(volume => (volume.String("spec.claimRef.namespace"), volume.String("spec.claimRef.name")));
 
     public static async Task<PresentCluster> ReadAsync(KubernetesApi api, CancellationToken token) =>
-        new(await api.NodesAsync(token), await api.PodsAtAsync(ApiPath.List<V1Pod>(), token))
+        new(await api.NodesAsync(token), await api.PodsAsync(new(), token))
         {
             Namespaces = await api.ItemsAsync(ApiPath.List<V1Namespace>(), token),
             Volumes = await api.ItemsAsync(ApiPath.List<V1PersistentVolume>(), token),

@@ -68,7 +68,7 @@ internal sealed record WebhookBackend(string Webhook, IReadOnlyList<V1Pod> Pods)
         if (service?["spec"]?["selector"] is not JsonObject { Count: > 0 } selector)
             return [];
 
-        var pods = await api.PodsAtAsync(ApiPath.List<V1Pod>(home), cancellationToken);
+        var pods = await api.PodsAsync(new(home), cancellationToken);
         var ready = pods
             .Where(pod => LabelRules.HaveAll(pod.Metadata.Labels, selector))
             .Where(pod => pod.Metadata.DeletionTimestamp is null && Workload.IsReady(pod))

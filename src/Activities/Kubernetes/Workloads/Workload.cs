@@ -64,7 +64,7 @@ internal sealed record Workload(WorkloadId Id, IReadOnlyList<V1Pod> Pods)
     public static async Task<IReadOnlyList<Workload>> ReadAsync(
         KubernetesApi api, string space, CancellationToken cancellationToken)
     {
-        var pods = DrainPlan.Leaving(await api.PodsAtAsync(ApiPath.List<V1Pod>(space), cancellationToken));
+        var pods = DrainPlan.Leaving(await api.PodsAsync(new(space), cancellationToken));
         return await ReadAsync(api, space, pods, null, cancellationToken);
     }
 

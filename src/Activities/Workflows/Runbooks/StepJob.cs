@@ -52,7 +52,7 @@ internal sealed class StepJob(KubernetesApi api, string space, string id, Cancel
     /// <summary>The pod of an earlier Job with this name may still exist.</summary>
     public async Task<V1Pod?> FindPodAsync(JsonObject job)
     {
-        var pods = await api.PodsAtAsync(ApiPath.List<V1Pod>(space).WithLabels($"job-name={Name}"), cancellationToken);
+        var pods = await api.PodsAsync(new(space, $"job-name={Name}"), cancellationToken);
         return pods.FirstOrDefault(pod => pod.OwnerReferences()?.Any(owner => owner.Uid == UidOf(job)) == true);
     }
 
