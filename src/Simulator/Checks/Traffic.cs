@@ -70,8 +70,10 @@ internal sealed class Traffic
             .Except(FurtherFaults(scene).Except(expected));
         var keys = string.Join(" and ", named.DefaultIfEmpty("no cause"));
         var isUnchanged = IsCalm() && Faults(scene).Contains(fault) && expected.SetEquals(Expected());
+        var mistakes = status.Conditions.IntersectBy(named.Except(expected), condition => condition.Key);
+        var quotes = string.Concat(mistakes.Select(condition => $" It says: {condition.Cause}"));
         if (isUnchanged && !expected.SetEquals(named))
-            scene.Break(Promise.Cause, $"`masterplan status {scene.Name}` names {keys}, although {fault.Text}.");
+            scene.Break(Promise.Cause, $"`masterplan status {scene.Name}` names {keys}, although {fault.Text}.{quotes}");
 
         // An upgrade that stops halfway may leave a node without kube-proxy.
         HashSet<string> Expected() =>

@@ -202,6 +202,8 @@ internal sealed class TrafficProbe(ClusterScope scope, KubernetesApi api, Traffi
             var usesService = destination is Destination.DnsService or Destination.IngressPort || Visits.Includes(path);
             if (usesService && targets.HasAbsentBackend)
                 return path.Skipped("A backend is on a node that does not answer.");
+            if (path.Kind is PathKinds.Ingress or UsageKinds.Route && targets.AwaitsIngress(test.From, scope.Clock.GetUnshiftedNow()))
+                return path.Skipped("Its ingress controller is starting.");
 
             return policies.FindCause(test, working) is { } policy
                 ? path.Skipped($"The test fails, but the network policy '{policy}' may forbid it.")

@@ -137,4 +137,13 @@ public sealed class RemedyRegressionTests
 
         return script.ShouldReachAsync("discards the packets | deletes 'demo-worker-2' in the portal | back in service");
     }
+
+    [Fact]
+    [Trait("Length", "long")]
+    public Task A_new_worker_is_not_blamed_while_its_ingress_controller_starts()
+    {
+        var script = Script.WithLateOperator(masters: 1, "add-on-stopped portal-delete");
+        script = script with { Spec = script.Spec with { AddOns = script.Spec.AddOns with { Ingress = "traefik" } } };
+        return script.ShouldReachAsync("'coredns' to 0 | worker-repair has succeeded");
+    }
 }
