@@ -1,4 +1,5 @@
 using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Migrations;
 using Masterplan.Operations.Plans;
 using Masterplan.Simulator.Checks;
 
@@ -23,15 +24,16 @@ internal static class ListedChanges
     private static Change Read(string line, ChangeData? planned)
     {
         var parts = line.Split(": ", 2);
+        var kind = Enum.Parse<ChangeKind>(parts[0], ignoreCase: true);
         var data = planned ?? parts[1].Split('\'') switch
         {
             ["Evicting pod ", var pod, _, var node, _] => new(Verbs.Evict, Subjects.Pod, pod, node),
             ["Evicting a replica of ", var addOn, _] => new(Verbs.Evict, Subjects.AddOn, addOn),
             ["Scaling Deployment ", var name, " back"] => new(Verbs.ScaleBack, "Deployment", name),
             ["Scaling Deployment ", var name, _] => new(Verbs.ScaleUp, "Deployment", name),
-            _ => null,
+            _ => ChangeSentences.Read(kind, parts[1]),
         };
-        return new(Enum.Parse<ChangeKind>(parts[0], ignoreCase: true), parts[1]) { Data = data };
+        return new(kind, parts[1], data);
     }
 
     private static IEnumerable<string> Evicted(IEnumerable<ChangeData> changes) =>

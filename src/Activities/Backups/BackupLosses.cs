@@ -51,7 +51,7 @@ internal static class BackupLosses
         var losses =
             from id in expired.Except(anyway)
             let text = $"Backup {id} is deleted by the next backup, because the spec keeps fewer."
-            select new Loss(LossKind.BackupHistory, numbers, text) { Released = "The spec keeps fewer backups." };
+            select new Loss(LossKind.BackupHistory, numbers, text);
         await new DataLoss($"Keep fewer backups of cluster '{planned.Cluster}'", [.. losses]).ConfirmAsync(planned);
     }
 

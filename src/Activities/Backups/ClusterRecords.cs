@@ -1,4 +1,6 @@
+using System.Text.Json.Serialization;
 using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Records.Migrations;
 
 namespace Masterplan.Activities.Backups;
 
@@ -9,9 +11,9 @@ internal sealed record ClusterRecords(
     IReadOnlyList<NodeRow> Nodes,
     IReadOnlyList<ArtifactPinRow> ArtifactPins,
     IReadOnlyDictionary<string, byte[]> Secrets)
+    : IJsonOnDeserialized
 {
-    /// <summary>Only those of <see cref="OpenWork"/>.</summary>
-    /// <summary>The reservations, under the name that the copies in buckets have.</summary>
+    /// <summary>The reservations of <see cref="OpenWork"/>, under the name that the copies in buckets have.</summary>
     public IReadOnlyList<ReservationRow> Claims { get; init; } = [];
 
     /// <summary>The generation, due changes of machines, patches and the like.</summary>
@@ -99,6 +101,10 @@ internal sealed record ClusterRecords(
     }
 
     public override string ToString() => $"the state of cluster '{Cluster.Name}'";
+
+    /// <summary>A bucket may be locked against rewriting, so its copies are migrated each time that they are read.</summary>
+    void IJsonOnDeserialized.OnDeserialized() =>
+        (Cluster.SpecYaml, Cluster.Resolved) = EarlierSpecText.Migrate(Cluster.SpecYaml, Cluster.Resolved);
 
     private static IQueryable<DocumentRow> DocumentsOf(ClusterDatabase database, string cluster)
     {

@@ -8,16 +8,13 @@ namespace Masterplan.Activities.Health;
 // Each run stores one baseline for each of its clusters.
 internal sealed partial record Baseline
 {
-    public static async Task<Baseline?> FindAsync(ClusterScope scope)
-    {
-        var stored = await scope.Databases.FindDocumentAsync<Baseline>(DocumentOf(scope.Run, scope.Cluster), scope.CancellationToken);
-        return stored?.WithoutDoubtfulProblems();
-    }
+    public static Task<Baseline?> FindAsync(ClusterScope scope) =>
+        scope.Databases.FindDocumentAsync<Baseline>(DocumentOf(scope.Run, scope.Cluster), scope.CancellationToken);
 
     public static Task ChangeAsync(ClusterScope scope, Func<Baseline, Baseline> change) =>
         scope.Databases.ChangeDocumentAsync<Baseline>(
             DocumentOf(scope.Run, scope.Cluster),
-            stored => change((stored ?? new(scope.Cluster, []) { IsBlind = true }).WithoutDoubtfulProblems()),
+            stored => change(stored ?? new(scope.Cluster, []) { IsBlind = true }),
             scope.CancellationToken);
 
     public static async Task AcceptAsync(ClusterScope scope, IReadOnlyList<Condition> problems)

@@ -16,9 +16,6 @@ internal sealed partial record Baseline(string Cluster, IReadOnlyList<Condition>
     /// <summary>The workers that the run has cordoned because they are cut off.</summary>
     public IReadOnlyList<string> Cordoned { get; init; } = [];
 
-    /// <summary>False if release 0.4.0 took it, whose probe had no controls.</summary>
-    public bool HasControls { get; init; }
-
     /// <summary>The available pods by workload, if they count and are known.</summary>
     public IReadOnlyDictionary<string, long>? Workloads { get; init; }
 
@@ -32,14 +29,14 @@ internal sealed partial record Baseline(string Cluster, IReadOnlyList<Condition>
             select condition;
 
         var workloads = snapshot.Workloads.Value?.ToDictionary(pods => pods.Title, pods => pods.Available);
-        return new(snapshot.Cluster, [.. problems]) { Workloads = workloads, HasControls = true };
+        return new(snapshot.Cluster, [.. problems]) { Workloads = workloads };
     }
 
     public static Baseline Of(ClusterSnapshot snapshot)
     {
         var problems = Conditions.Of(snapshot).Where(condition => condition is { HarmsHealth: true, IsUntestable: false });
         var hasSsh = snapshot.Machines.Values.Any(machine => machine.Value is not null);
-        return new(snapshot.Cluster, [.. problems]) { IsBlind = snapshot.Nodes.Value is null || !hasSsh, HasControls = true };
+        return new(snapshot.Cluster, [.. problems]) { IsBlind = snapshot.Nodes.Value is null || !hasSsh };
     }
 
     /// <summary>The user's checks have never passed in it.</summary>
@@ -47,7 +44,7 @@ internal sealed partial record Baseline(string Cluster, IReadOnlyList<Condition>
     {
         var checks = HealthRules.Checks(plan.Spec.Health)
             .Select(item => new Condition(CheckVerdict.KeyOf(item.Check), "check"));
-        return new(plan.Name, [.. checks]) { HasControls = true };
+        return new(plan.Name, [.. checks]);
     }
 
     public static bool CutsOff(Condition condition) =>
@@ -62,12 +59,6 @@ internal sealed partial record Baseline(string Cluster, IReadOnlyList<Condition>
             .Where(condition => condition.IsTrue && IsOfTraffic(condition))
             .Where(condition => condition.Part is TrafficParts.PodNetwork or TrafficParts.KubeProxy);
         return [.. nodes.Except(proofs.Select(proof => proof.Node ?? ""))];
-    }
-
-    public Baseline WithoutDoubtfulProblems()
-    {
-        var proven = Problems.Where(problem => HasControls || !TrafficParts.IsDoubtfulWithoutControls(problem.Key));
-        return this with { Problems = [.. proven], HasControls = true };
     }
 
     /// <summary>A part that could not be read before the change is no proof that the change did no harm.</summary>

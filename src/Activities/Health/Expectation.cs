@@ -19,17 +19,16 @@ internal sealed record Expectation(List<Condition> Problems, List<Condition> Fau
     /// <summary>The first of the problems that is a lost machine.</summary>
     public Cause.OfNode? Loss => Problems.Find(problem => problem.Loss is not null)?.Loss;
 
-    /// <summary>A deleted machine does not return, however long its problem is tolerated.</summary>
-    public bool IsHopeless => Problems.Exists(problem => problem.Loss is Cause.MachineDeleted or Cause.QuorumLost);
+    /// <summary>A deleted or moved machine does not return, however long its problem is tolerated.</summary>
+    public bool IsHopeless => Problems.Exists(problem => problem.Loss is { IsLasting: true });
 
     public bool Waits => !Passes && !Fails;
 
     /// <summary>A pure function. Without a baseline, every problem counts.</summary>
     public static Expectation Of(IEnumerable<Condition> conditions, Baseline? baseline, Tolerance tolerance)
     {
-        var before = baseline?.WithoutDoubtfulProblems();
         var problems = conditions
-            .Where(condition => !condition.IsTrue && before?.Excuses(condition, tolerance) != true)
+            .Where(condition => !condition.IsTrue && baseline?.Excuses(condition, tolerance) != true)
             .ToList();
 
         var isNodeAway = tolerance.AwaitsNodes && problems.Exists(problem => problem.IsOfFailedNode);

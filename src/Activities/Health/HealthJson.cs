@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Masterplan.Activities.Health.Findings;
+using Masterplan.Activities.Health.Traffic;
 using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Health;
@@ -13,7 +14,7 @@ internal sealed class HealthJson : JsonConverter<IReadOnlyList<Condition>>
     };
 
     public static string Of(Baseline health) =>
-        JsonSerializer.Serialize(new { health.Problems, health.Workloads, health.HasControls }, Options);
+        JsonSerializer.Serialize(new { health.Problems, health.Workloads, HasControls = true }, Options);
 
     /// <summary>Null for an empty string.</summary>
     public static Baseline? Parse(string? text, string input)
@@ -23,7 +24,7 @@ internal sealed class HealthJson : JsonConverter<IReadOnlyList<Condition>>
         try
         {
             if (JsonSerializer.Deserialize<Baseline>(text, Options) is { Problems: not null } health)
-                return health;
+                return WithoutDoubtfulProblems(health, JsonNode.Parse(text)!);
         }
         catch (JsonException)
         {
@@ -31,6 +32,20 @@ internal sealed class HealthJson : JsonConverter<IReadOnlyList<Condition>>
         }
 
         throw new ConfigurationException("The step", input, "It is not the output Health of an earlier step 'Check health'.");
+    }
+
+    /// <summary>
+    /// The probe of release 0.4.0 had no controls, and found a fault in these parts on every node, because Flatcar's bash has no /dev/tcp.
+    /// </summary>
+    public static Baseline WithoutDoubtfulProblems(Baseline health, JsonNode stored)
+    {
+        if (stored.Deserialize<Probe>(Options)!.HasControls)
+            return health;
+
+        return health with { Problems = [.. health.Problems.Where(problem => !IsDoubtful(problem))] };
+
+        static bool IsDoubtful(Condition problem) =>
+            problem.Key.Split('/') is ["traffic", TrafficParts.PodNetwork or TrafficParts.KubeProxy, ..];
     }
 
     public override IReadOnlyList<Condition> Read(
@@ -50,4 +65,6 @@ internal sealed class HealthJson : JsonConverter<IReadOnlyList<Condition>>
         var items = value.Select(one => new { one.Key, Text = one.Cause, IsMissingData = one.IsUnknown, one.Available });
         JsonSerializer.Serialize(writer, items, options);
     }
+
+    private sealed record Probe(bool HasControls);
 }

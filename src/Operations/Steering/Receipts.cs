@@ -27,7 +27,7 @@ internal sealed record Receipt(IReadOnlyList<string> Runs, string? Cluster = nul
 /// <summary>Lets a request with an idempotency key act once. The key is reserved before the act, and gets its receipt after it.</summary>
 internal sealed class Receipts(ReservationBook reservations, IWorkflowInstances instances, TimeProvider clock) : IRecordsOfRuns
 {
-    private const string Kind = "request";
+    public const string Kind = "request";
 
     /// <summary>Older keys last as long as one of their runs is stored.</summary>
     private static readonly TimeSpan ShortestLife = TimeSpan.FromDays(1);
@@ -57,7 +57,7 @@ internal sealed class Receipts(ReservationBook reservations, IWorkflowInstances 
     }
 
     /// <summary>A run's ID addresses its open endpoints, so callers without a login do not learn it.</summary>
-    public static ConfigurationException OtherRequest(Receipt? first)
+    private static ConfigurationException OtherRequest(Receipt? first)
     {
         var isShown = first?.Runs.Count > 0 && Caller.Current is not null;
         var concerning = isShown ? $", which concerned run '{first!.Run}'" : "";
@@ -137,7 +137,7 @@ internal sealed class Receipts(ReservationBook reservations, IWorkflowInstances 
     private static ReservationKey PlaceOf(string keyName) => new("", Kind, keyName);
 
     /// <summary>The attempt shows which of several requests has written the entry.</summary>
-    private sealed record Entry(string Name, string Fingerprint, DateTimeOffset At, Guid Attempt)
+    public sealed record Entry(string Name, string Fingerprint, DateTimeOffset At, Guid Attempt)
     {
         public Receipt? Receipt { get; init; }
     }

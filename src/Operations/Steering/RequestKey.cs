@@ -13,9 +13,6 @@ internal sealed record RequestKey(string Name, string Fingerprint)
     /// <summary>A run keeps its answer to a request under the ID of that request.</summary>
     public string? RequestId { get; init; }
 
-    /// <summary>Releases up to 0.6.0 stored the key only in the run, and under another name.</summary>
-    public ReleasedKey? Released { get; init; }
-
     public static string NameOf(string scope, string key) =>
         "request " + Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes<string[]>([scope, key])));
 
@@ -62,5 +59,3 @@ internal sealed record RequestKey(string Name, string Fingerprint)
 
     private static void Append(IncrementalHash hash, string text) => hash.AppendData(Encoding.UTF8.GetBytes($"{text.Length}:{text}"));
 }
-
-internal sealed record ReleasedKey(string Name, Func<WorkflowInstance, string?> FingerprintOf);

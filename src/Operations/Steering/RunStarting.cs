@@ -120,24 +120,15 @@ internal sealed class RunStarting(
         return run;
     }
 
-    /// <summary>Finds a run that has no receipt, because its host has crashed or an earlier release has started it.</summary>
+    /// <summary>Finds a run that has no receipt, because its host has crashed.</summary>
     private async Task<Receipt?> FindAsync(RequestKey? key, CancellationToken token)
     {
         if (key is null)
             return null;
-        if (await FindRunAsync(key.Name, token) is { } run)
-            return ReplayOf(run);
-        if (key.Released is null || await FindRunAsync(key.Released.Name, token) is not { } old)
-            return null;
 
-        var replay = ReplayOf(old);
-        return key.Released.FingerprintOf(old) == key.Fingerprint ? replay : throw Receipts.OtherRequest(replay);
-    }
-
-    private async Task<WorkflowInstance?> FindRunAsync(string key, CancellationToken token)
-    {
-        var found = await instances.ListAsync(new() { IdempotencyKey = key }, token);
-        return found.Items.Count == 0 ? null : await instances.FindAsync(found.Items[0].Id, token);
+        var found = await instances.ListAsync(new() { IdempotencyKey = key.Name }, token);
+        var run = found.Items.Count == 0 ? null : await instances.FindAsync(found.Items[0].Id, token);
+        return run is null ? null : ReplayOf(run);
     }
 
     private static Receipt ReplayOf(WorkflowInstance run) => new([run.Id], RunDetail.Input(run, RunInput.ClusterName)) { IsReplay = true };

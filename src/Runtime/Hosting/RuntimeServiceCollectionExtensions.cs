@@ -49,7 +49,8 @@ public static class RuntimeServiceCollectionExtensions
     private static void AddStore(IServiceCollection services) => services
         .AddSingleton<StoreAvailability>()
         .AddSingleton<IStoreStatus>(provider => provider.GetRequiredService<StoreAvailability>())
-        .AddSingleton(provider => new Schema(provider.GetServices<TableSet>().Select(set => set.Context.Assembly)))
+        .AddSingleton(provider => new Schema(
+            provider.GetServices<TableSet>().Select(set => set.Context.Assembly), provider.GetServices<CodeMigration>()))
         .AddSingleton<RuntimeStore>()
         .AddSingleton<ISharedStore>(provider => provider.GetRequiredService<RuntimeStore>())
         .AddSingleton(provider => CreateEngine(provider.GetRequiredService<RuntimeOptions>()))

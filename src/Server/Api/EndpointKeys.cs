@@ -13,14 +13,10 @@ internal static class EndpointKeys
     private const string CorrelationHeader = "X-Correlation-ID";
 
     public static RequestKey OfStart(string workflow, string key, HttpRequestData request) =>
-        new(RequestKey.NameOf(workflow, key), FingerprintOf(workflow, request))
-        {
-            Released = new($"{workflow} {key}", run => StoredRequest(run) is { } stored ? FingerprintOf(workflow, stored) : null),
-        };
+        new(RequestKey.NameOf(workflow, key), FingerprintOf(workflow, request));
 
     /// <summary>For a delivery whose signature or alerts identify it, whatever else its body says.</summary>
-    public static RequestKey OfDelivery(string workflow, string identity) =>
-        new(RequestKey.NameOf(workflow, identity), identity) { Released = new($"{workflow} {identity}", _ => identity) };
+    public static RequestKey OfDelivery(string workflow, string identity) => new(RequestKey.NameOf(workflow, identity), identity);
 
     /// <summary>A replay passes no endpoint's policy, because the run no longer waits there. So it needs the same caller.</summary>
     public static RequestKey OfLater(string name, HttpRequestData request, ClaimsPrincipal user) =>
@@ -33,9 +29,4 @@ internal static class EndpointKeys
         var correlationId = headers.FirstOrDefault(header => CorrelationHeader.Equals(header.Key, StringComparison.OrdinalIgnoreCase));
         return RequestKey.FingerprintOf(request.Method, request.Path, request.Query, correlationId.Value, request.Files, request.Content);
     }
-
-    private static HttpRequestData? StoredRequest(WorkflowInstance run) =>
-        run.Input.GetValueOrDefault(HttpRequestData.InputKey) is { } stored
-            ? RuntimeJson.Deserialize<HttpRequestData>(RuntimeJson.Serialize(stored))
-            : null;
 }

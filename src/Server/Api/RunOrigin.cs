@@ -21,7 +21,7 @@ internal sealed record RunOrigin(string? Who, string? Why)
     public static RunOrigin Of(AuditEntry start)
     {
         var (reason, changes) = start is { Reason: null, Changes: null }
-            ? ReleasedText.ReadStart(start.Who, start.What, start.Detail)
+            ? StartSentence.Read(start.Who, start.What, start.Detail)
             : (start.Reason ?? "", string.Join(", ", start.Changes ?? []));
         string[] parts = [reason, changes.Replace(" -> ", " → ", StringComparison.Ordinal)];
         var why = string.Join(" · ", parts.Where(part => part.Length > 0));

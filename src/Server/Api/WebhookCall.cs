@@ -58,10 +58,10 @@ internal sealed class WebhookCall(HttpRequestData request, IHeaderDictionary hea
     }
 
     /// <summary>The same for every repetition. Null if repetitions cannot be recognized.</summary>
-    public string? Identity(HttpEndpointStimulus endpoint)
+    public string? Identity(bool readsAlerts)
     {
         var id = IdHeaders.Select(name => headers[name].ToString()).FirstOrDefault(text => text.Length > 0);
-        if (endpoint.InputFields is not null && IsAlert)
+        if (readsAlerts && IsAlert)
             id ??= AlertIdentity();
         if (id is null)
             return null;

@@ -108,7 +108,7 @@ internal sealed class WorkflowRequests(
     {
         if (!call.IsSigned && request.IdempotencyKey() is { } key)
             return EndpointKeys.OfStart(trigger.DefinitionId, key, call.Request);
-        if (call.Identity(trigger.Endpoint) is not { } delivery)
+        if (call.Identity(readsAlerts: trigger.Endpoint.InputFields is not null) is not { } delivery)
             return null;
 
         return call.IdentifiesItself

@@ -47,6 +47,7 @@ using Masterplan.Runtime.Execution.Hosts;
 using Masterplan.Runtime.Hosting;
 using Masterplan.Server.Api;
 using Masterplan.Server.Elsa.Definitions.Shipped;
+using Masterplan.Server.Formats;
 
 namespace Masterplan.Server.Composition;
 
@@ -121,6 +122,7 @@ internal static class HostServices
         })
         .AddActivities(typeof(LaunchCoreOsNode).Assembly)
         .AddTables<ClusterDatabase>()
+        .AddSingleton(Format11.Migration)
         .AddSingleton<AuditKey>()
         .AddSingleton<AuditLog>()
         .AddSingleton<AccessStore>()

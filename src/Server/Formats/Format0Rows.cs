@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Records.Migrations;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Operations.Access;
 using Masterplan.Runtime.Hosting.Copies;
@@ -76,7 +77,14 @@ internal sealed class Format0Rows(IDataProtector protector)
     private static TableRows WithDefaults(TableRows table)
     {
         var (name, spec) = (table.IndexOf("Name"), table.IndexOf("SpecYaml"));
-        return With(table, "Resolved", row => ReleasedDefaults.OfFormat0((string)row[spec]!, (string)row[name]!));
+        return new(table.Table, [.. table.Columns, "Resolved"], table.Rows.Select(Migrated));
+
+        object?[] Migrated(object?[] row)
+        {
+            var (yaml, resolved) = Format0Specs.Migrate((string)row[spec]!, (string)row[name]!);
+            row[spec] = yaml;
+            return [.. row, resolved];
+        }
     }
 
     private TableRows WithListsOfKeys(TableRows table)

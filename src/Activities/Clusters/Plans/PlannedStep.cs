@@ -17,7 +17,7 @@ internal sealed record PlannedStep(string? Node, string Action, string Kind, str
     /// <summary>The fields that differ, for an existing Kubernetes object.</summary>
     public IReadOnlyList<string> Fields { get; init; } = [];
 
-    /// <summary>What the step does, such as "evict". Empty in a plan of a release up to 0.3.0.</summary>
+    /// <summary>What the step does, such as "evict".</summary>
     public string Verb { get; init; } = "";
 
     /// <summary>What the step concerns, such as "pod", "file" or "Deployment".</summary>
@@ -32,7 +32,5 @@ internal sealed record PlannedStep(string? Node, string Action, string Kind, str
     /// <summary>A further value, such as a version or an address.</summary>
     public string? Detail { get; init; }
 
-    internal ChangeData Data => string.IsNullOrEmpty(Verb)
-        ? ReleasedText.ReadChange(ChangeLog.KindOf(Kind), What)
-        : new(Verb, SubjectKind, SubjectName, Node, Cause, Detail);
+    internal ChangeData Data => new(Verb, SubjectKind, SubjectName, Node, Cause, Detail);
 }

@@ -40,9 +40,9 @@ internal sealed class StepReader(Preview preview, bool onlyReverts)
     {
         var data = change.Data;
         if (data.Node is null)
-            return ReleasedText.NamesIn(data).FirstOrDefault(_order.ContainsKey);
+            return null;
 
-        // A stray instance or member is no node of the cluster, and a user's text may begin with any word.
+        // A stray instance or member is no node of the cluster.
         var isCertain = change.Kind == ChangeKind.Api && !Subjects.IsNamedAsNode(data.Kind);
         return isCertain || _order.ContainsKey(data.Node) ? data.Node : null;
     }

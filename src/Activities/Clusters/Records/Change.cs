@@ -1,32 +1,17 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Text.Json.Serialization;
 
 namespace Masterplan.Activities.Clusters.Records;
 
-/// <summary>
-/// One change of a cluster. Masterplan's own steps use <see cref="Of"/>, which renders the text.
-/// </summary>
-internal sealed record Change(ChangeKind Kind, string What)
+/// <summary>One change of a cluster, with the sentence that people read.</summary>
+internal sealed record Change(ChangeKind Kind, string What, ChangeData Data)
 {
-    /// <summary>
-    /// For a plan: the fields of an existing object that differ. Null for any other change.
-    /// </summary>
+    /// <summary>For a plan: the fields of an existing object that differ. Null for any other change.</summary>
     public IReadOnlyList<string>? Fields { get; init; }
 
-    [AllowNull]
-    internal ChangeData Data
+    public static Change Of(string verb, string kind, string name, string? node = null, string? cause = null, string? detail = null)
     {
-        get => field ?? ReleasedText.ReadChange(Kind, What);
-        init;
-    }
-
-    internal static Change Of(
-        string verb, string kind, string name, string? node = null, string? cause = null,
-        string? detail = null)
-    {
-        var data =
-            new ChangeData(verb, kind, name, Subjects.IsNamedAsNode(kind) ? name : node, cause, detail);
-        return new(Subjects.ChangeKindOf(kind), ChangeText.Sentence(data)) { Data = data };
+        var data = new ChangeData(verb, kind, name, Subjects.IsNamedAsNode(kind) ? name : node, cause, detail);
+        return new(Subjects.ChangeKindOf(kind), ChangeText.Sentence(data), data);
     }
 }
 

@@ -50,10 +50,8 @@ internal sealed class ChangeLog(IDbContextFactory<ClusterDatabase> databases, Ti
     internal async Task<int> TimesAsync(string run, Change change, CancellationToken cancellationToken)
     {
         var (kind, data) = (Word(change.Kind), change.Data.ToJson());
-        var rows = await RowsAsync(
-            row => row.Run == run && row.Kind == kind && (row.Data == data || row.Data == null),
-            cancellationToken);
-        return rows.Count(row => ChangeOf(row).Data == change.Data);
+        var rows = await RowsAsync(row => row.Run == run && row.Kind == kind && row.Data == data, cancellationToken);
+        return rows.Count;
     }
 
     internal async Task<List<Change>> ReadAsync(string run, CancellationToken cancellationToken = default)
@@ -95,8 +93,7 @@ internal sealed class ChangeLog(IDbContextFactory<ClusterDatabase> databases, Ti
 
     private static string Placeholders(int first) => $"({{{first}}}, {{{first + 1}}}, {{{first + 2}}})";
 
-    private static Change ChangeOf(ChangeRow row) =>
-        new(KindOf(row.Kind), row.What) { Data = row.Data is null ? null : ChangeData.FromJson(row.Data) };
+    private static Change ChangeOf(ChangeRow row) => new(KindOf(row.Kind), row.What, ChangeData.FromJson(row.Data));
 
     private Task<List<ChangeRow>> RowsAsync(
         Expression<Func<ChangeRow, bool>> filter, CancellationToken token) =>

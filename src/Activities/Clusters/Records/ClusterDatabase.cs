@@ -10,9 +10,6 @@ internal sealed class ClusterDatabase(DbContextOptions<ClusterDatabase> options)
 
     public DbSet<NodeRow> Nodes => Set<NodeRow>();
 
-    /// <summary>A view of the reservations that are locks.</summary>
-    public DbSet<DisruptionLockRow> DisruptionLocks => Set<DisruptionLockRow>();
-
     public DbSet<ChangeRow> Changes => Set<ChangeRow>();
 
     public DbSet<ArtifactPinRow> ArtifactPins => Set<ArtifactPinRow>();
@@ -36,10 +33,8 @@ internal sealed class ClusterDatabase(DbContextOptions<ClusterDatabase> options)
         modelBuilder.Entity<LedgerRow>().HasIndex(row => new { row.Cluster, row.Kind, row.Name }).IsUnique();
         modelBuilder.Entity<NodeRow>().HasKey(row => new { row.Cluster, row.Name });
         modelBuilder.Entity<ChangeRow>().HasIndex(row => new { row.Run, row.IsMade });
-        modelBuilder.Entity<ChangeRow>().Property(row => row.Data);
         modelBuilder.Entity<ArtifactPinRow>().HasKey(row => new { row.Cluster, row.Url });
         modelBuilder.Entity<ReservationRow>().HasKey(row => new { row.Cluster, row.Kind, row.Subject });
-        modelBuilder.Entity<DisruptionLockRow>().ToView("disruptionlocks").ToTable("DisruptionLocks");
         modelBuilder.Entity<BackupRow>().HasKey(row => new { row.Cluster, row.Id });
         modelBuilder.Entity<AuditRow>().HasIndex(row => row.Cluster);
         modelBuilder.Entity<AuditRow>().HasIndex(row => row.Intent);
@@ -139,8 +134,8 @@ internal sealed class ChangeRow
     /// <summary>A host may have been killed between a change and its confirmation.</summary>
     public bool IsMade { get; set; }
 
-    /// <summary>The <see cref="ChangeData"/> as JSON. Null in the rows of releases up to 0.3.0.</summary>
-    internal string? Data { get; init; }
+    /// <summary>The <see cref="ChangeData"/> as JSON.</summary>
+    public required string Data { get; init; }
 }
 
 internal sealed class ClusterRow
@@ -155,25 +150,8 @@ internal sealed class ClusterRow
 
     public required DateTimeOffset CreatedAt { get; init; }
 
-    /// <summary>JSON: the value of every field of the spec. Null for a cluster that was stored in format 1.</summary>
+    /// <summary>JSON: the values of the fields of the spec.</summary>
     public string? Resolved { get; set; }
-}
-
-internal sealed class DisruptionLockRow
-{
-    [Key]
-    public required string Cluster { get; init; }
-
-    /// <summary>Null when the lock is free.</summary>
-    public string? Owner { get; set; }
-
-    public string? Purpose { get; set; }
-
-    /// <summary>Grows each time the lock changes hands.</summary>
-    [ConcurrencyCheck]
-    public long Fence { get; set; }
-
-    public DateTimeOffset? ExpiresAt { get; set; }
 }
 
 /// <summary>Written before the resource is requested.</summary>

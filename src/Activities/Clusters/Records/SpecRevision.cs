@@ -18,7 +18,7 @@ internal static class SpecRevision
             return stored.Keep();
         var yaml = request.Yaml;
         if (stored is not null)
-            yaml = isNewText ? stored.Translated(HiddenValues.Restore(yaml, stored)) : stored.EditableYaml();
+            yaml = isNewText ? HiddenValues.Restore(yaml, stored) : stored.EditableYaml();
 
         var next = Resolve(yaml);
         if (isNewText && WithAutoscaled(yaml, next.Spec, stored?.LastKnown) is var edited && edited != yaml)

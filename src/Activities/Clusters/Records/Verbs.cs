@@ -52,7 +52,4 @@ internal static class Verbs
     public const string Update = "update";
     public const string Upgrade = "upgrade";
     public const string Write = "write";
-
-    /// <summary>The change came as text, which begins with no known verb.</summary>
-    public const string Other = "other";
 }

@@ -10,23 +10,22 @@ internal sealed record ResolvedSpec(string Yaml, ClusterSpec Spec, string Resolv
         var (spec, written, faults) = draft;
         draft.Refuse(name, faults, ClusterSpecRules.Check(spec));
         var replaced = SpecField.DefaultsOf(spec).Where(field => written.Contains(field.Path));
-        return new(yaml, spec, ResolvedValues.Write(spec, spec.Kubernetes.Version, replaced, isEarlierText: false));
+        return new(yaml, spec, ResolvedValues.Write(spec, spec.Kubernetes.Version, replaced));
     }
 }
 
 /// <summary>
 /// The column Resolved. "values" has every field by its key. "defaults" has the cluster's defaults of the fields that the text names:
 /// they apply again when a later text leaves those fields out.
-/// "syntax" is missing if the text means what it meant to an earlier release.
+/// "syntax" is the version of the text's syntax, by which a copy in a bucket is migrated.
 /// </summary>
 internal sealed class ResolvedValues
 {
-    private const int Syntax = 2;
+    public const int Syntax = 2;
 
     private readonly Dictionary<string, JsonElement> _values = new(StringComparer.Ordinal);
     private readonly Dictionary<string, JsonElement> _defaults = new(StringComparer.Ordinal);
 
-    /// <summary>Null stands for a cluster that was stored in format 1.</summary>
     public ResolvedValues(string? json)
     {
         using var document = JsonDocument.Parse(json ?? "{}");
@@ -44,27 +43,12 @@ internal sealed class ResolvedValues
     public IEnumerable<string> Pools =>
         _values.TryGetValue(SpecField.Pools, out var names) ? names.EnumerateArray().Select(name => name.ToString()) : [];
 
-    public static bool IsOfEarlierText(string? json)
-    {
-        try
-        {
-            using var document = JsonDocument.Parse(json ?? "{}");
-            return document.RootElement.ValueKind != JsonValueKind.Object || !document.RootElement.TryGetProperty("syntax", out _);
-        }
-        catch (JsonException)
-        {
-            return true;
-        }
-    }
-
-    public static string Write(ClusterSpec spec, string firstVersion, IEnumerable<SpecField> defaults, bool isEarlierText)
+    public static string Write(ClusterSpec spec, string firstVersion, IEnumerable<SpecField> defaults)
     {
         var values = ByKey(SpecField.AllOf(spec));
         values[SpecField.Kubernetes] = firstVersion;
         values[SpecField.Pools] = spec.WorkerPools.Select(pool => pool.Name).ToList();
-        return isEarlierText
-            ? JsonSerializer.Serialize(new { values, defaults = ByKey(defaults) })
-            : JsonSerializer.Serialize(new { values, defaults = ByKey(defaults), syntax = Syntax });
+        return JsonSerializer.Serialize(new { values, defaults = ByKey(defaults), syntax = Syntax });
     }
 
     public bool WasWritten(SpecField field) => _defaults.ContainsKey(field.Key);

@@ -9,7 +9,6 @@ namespace Masterplan.Activities.Clusters.Specs;
 internal sealed class StoredSpec
 {
     private readonly string _cluster;
-    private readonly string _original;
     private readonly string _yaml;
     private readonly SpecDraft? _text;
     private readonly ResolvedValues _resolved = new(null);
@@ -20,8 +19,7 @@ internal sealed class StoredSpec
     /// <summary>The version is the one that the cluster runs. If it is empty, that of the spec applies.</summary>
     public StoredSpec(string cluster, string specYaml, string? resolved, string version)
     {
-        (_cluster, _original) = (cluster, specYaml);
-        _yaml = ResolvedValues.IsOfEarlierText(resolved) ? EarlierSpecText.Translate(specYaml) : specYaml;
+        (_cluster, _yaml) = (cluster, specYaml);
         _text = ReadText(out var fault);
         try
         {
@@ -66,9 +64,6 @@ internal sealed class StoredSpec
         var support = SupportWarning(_cluster, _spec.Kubernetes.Version);
         var others = Faults().Where(fault => support is null || fault.Path != SpecField.Kubernetes)
             .Select(fault => $"The stored spec stays in use, but this release would refuse it for a new cluster. {fault}");
-        if (_yaml != _original)
-            others = others.Append("An earlier release misread the stored spec, and those values stay in use. "
-                + $"`masterplan spec {_cluster}` prints them. A changed file is read as it is written.");
         return support is null ? [.. others] : [support, .. others];
     }
 
@@ -103,7 +98,6 @@ internal sealed class StoredSpec
     /// <summary>Like <see cref="Replace"/>, but refuses every fault that the stored spec does not have already.</summary>
     public ResolvedSpec Revise(string yaml, bool adoptsDefaults, bool citesLines = true)
     {
-        yaml = Translated(yaml);
         var draft = ClusterSpecReader.Bind(yaml, _cluster, isStored: yaml == _yaml);
         if (!citesLines)
             draft = draft with { Lines = [] };
@@ -117,9 +111,6 @@ internal sealed class StoredSpec
         draft.Refuse(_cluster, [.. draft.Faults.Except(tolerated)], broken);
         return next;
     }
-
-    /// <summary>The file that an earlier release stored keeps its meaning when it is applied again.</summary>
-    internal string Translated(string yaml) => yaml == _original ? _yaml : yaml;
 
     private static bool Overlap(string path, string other) =>
         path.StartsWith(other, StringComparison.Ordinal) || other.StartsWith(path, StringComparison.Ordinal);
@@ -218,9 +209,8 @@ internal sealed class StoredSpec
 
     private ResolvedSpec Record(string yaml, ClusterSpec spec, Func<SpecField, bool> isWritten)
     {
-        var isEarlierText = yaml == _yaml && _yaml != _original;
         var firstVersion = _resolved.FirstVersion ?? _writtenVersion;
-        var resolved = ResolvedValues.Write(spec, firstVersion, DefaultsFor(spec).Where(isWritten), isEarlierText);
-        return new(isEarlierText ? _original : yaml, spec, resolved);
+        var resolved = ResolvedValues.Write(spec, firstVersion, DefaultsFor(spec).Where(isWritten));
+        return new(yaml, spec, resolved);
     }
 }

@@ -5,6 +5,7 @@ using Elsa.Workflows.Management;
 using Elsa.Workflows.Management.Filters;
 using Elsa.Workflows.Runtime.Notifications;
 using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Migrations;
 using Masterplan.Activities.Safeguards.Cleanup;
 using Masterplan.Activities.Safeguards.Reservations;
 using Microsoft.Extensions.DependencyInjection;

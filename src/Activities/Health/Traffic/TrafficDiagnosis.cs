@@ -189,9 +189,6 @@ internal static class TrafficParts
         _ => Admission,
     };
 
-    /// <summary>Release 0.4.0 found a fault in these parts on every node, because Flatcar's bash has no /dev/tcp.</summary>
-    public static bool IsDoubtfulWithoutControls(string key) => key.Split('/') is ["traffic", PodNetwork or KubeProxy, ..];
-
     public static Condition Subject(string part, string? node) =>
         new(node is null ? $"traffic/{part}" : $"traffic/{part}/{node}", part, node);
 

@@ -38,7 +38,7 @@ internal static class DrainPlan
     }
 
     private static Loss LossOf(V1Pod pod, string part, string fate) =>
-        PodLosses.Of(pod, LossKind.PodData, part, (name, node) => $"Pod '{name}' on '{node}' {fate}.");
+        PodLosses.Of(pod, LossKind.PodData, part, $"Pod '{pod.Namespace()}/{pod.Name()}' on '{pod.Spec?.NodeName}' {fate}.");
 
     private static bool IsAddOnWithCache(V1Pod pod) =>
         pod.Spec?.ServiceAccountName is "exoscale-csi-controller" or "metrics-server";

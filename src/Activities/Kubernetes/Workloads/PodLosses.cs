@@ -9,19 +9,17 @@ internal static class PodLosses
     /// <param name="pod">The pod that has the data.</param>
     /// <param name="kind">The kind of the data.</param>
     /// <param name="part">Identifies the data among that of the pod.</param>
-    /// <param name="describe">Gets the pod as NAMESPACE/NAME, and its node.</param>
-    public static Loss Of(V1Pod pod, LossKind kind, string part, Func<string, string?, string> describe)
+    /// <param name="text">A sentence.</param>
+    public static Loss Of(V1Pod pod, LossKind kind, string part, string text)
     {
         var workload = WorkloadId.Of(pod);
         var name = $"{pod.Namespace()}/{pod.Name()}";
-        var text = describe(name, pod.Spec?.NodeName);
         if (workload.Kind == WorkloadId.Pod)
             return new(kind, $"{name}@{pod.Spec?.NodeName}/{part}", text);
 
         var lastingName = $"{pod.Namespace()}/{LastingName(workload, pod)}";
         return new(kind, $"{lastingName}/{part}", text)
         {
-            Released = describe(lastingName, null),
             IsOfJob = kind == LossKind.PodData && workload.Kind == "Job",
             ScratchSince = kind == LossKind.PodData ? pod.Metadata.CreationTimestamp : null,
         };

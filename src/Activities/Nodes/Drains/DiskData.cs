@@ -127,8 +127,8 @@ internal static class DiskData
             where volume.HostPath is { } folder && MayHoldData(folder.Path)
             where mounts[volume.Name].DefaultIfEmpty().Any(mount => mount?.ReadOnlyProperty != true)
             let path = volume.HostPath.Path
-            select PodLosses.Of(
-                pod, LossKind.LocalData, path, (name, node) => $"Pod '{name}' loses the data of its hostPath {path} on '{node}'.");
+            let text = $"Pod '{pod.Namespace()}/{pod.Name()}' loses the data of its hostPath {path} on '{pod.Spec?.NodeName}'."
+            select PodLosses.Of(pod, LossKind.LocalData, path, text);
     }
 
     private static bool MayHoldData(string path) =>

@@ -29,8 +29,8 @@ internal sealed record Approval
     /// <summary>What the rest of the run would destroy or interrupt, by a dry run at the time of the question.</summary>
     public IReadOnlyList<string> Consequences { get; init; } = [];
 
-    /// <summary>The IDs of the losses that the plan and the consequences show. Null if 0.6.0 or an earlier release has asked.</summary>
-    public IReadOnlyList<string>? LossIds { get; init; }
+    /// <summary>The IDs of the losses that the plan and the consequences show.</summary>
+    public IReadOnlyList<string> LossIds { get => field ?? []; init; }
 
     /// <summary>For a step that asks before a loss: the operation, run or execution of the step for which the answer holds.</summary>
     public string? Asker { get; init; }

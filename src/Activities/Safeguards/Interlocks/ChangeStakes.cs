@@ -17,7 +17,7 @@ internal static class ChangeStakes
         Verbs.Add, Verbs.Apply, Verbs.Attach, Verbs.Authorize, Verbs.Change, Verbs.Compact,
         Verbs.Cordon, Verbs.Correct, Verbs.Create, Verbs.Defragment, Verbs.Detach, Verbs.Disarm,
         Verbs.Encrypt, Verbs.Enforce, Verbs.Evict, Verbs.Fence, Verbs.Install, Verbs.Label,
-        Verbs.Link, Verbs.Open, Verbs.Other, Verbs.Protect, Verbs.Register, Verbs.Relax,
+        Verbs.Link, Verbs.Open, Verbs.Protect, Verbs.Register, Verbs.Relax,
         Verbs.Release, Verbs.Reload, Verbs.Replace, Verbs.Reserve, Verbs.Restore, Verbs.Retain,
         Verbs.Return, Verbs.Revoke, Verbs.Run, Verbs.Scale, Verbs.ScaleBack, Verbs.ScaleUp,
         Verbs.Start, Verbs.Store, Verbs.Taint, Verbs.Take, Verbs.Uncordon, Verbs.Untaint,

@@ -17,7 +17,7 @@ internal sealed class InterlockCheck(Func<Stakes, Facts, LossConsent, Ruling> de
         var stakesByNode = new Dictionary<string, Stakes>(StringComparer.Ordinal);
         foreach (var change in changes)
         {
-            var stakes = Classify(scope, change);
+            var stakes = ChangeStakes.Of(change.Data) ?? throw Refusal(change);
             if (stakes == Stakes.None)
                 continue;
 
@@ -61,21 +61,6 @@ internal sealed class InterlockCheck(Func<Stakes, Facts, LossConsent, Ruling> de
 
         // Without an API server, nobody knows which parts are away. Only a rollback may be the way to bring one back.
         async Task<bool> IsUnknownAsync() => !isRollback && await scope.FindApiServerAsync() is null;
-    }
-
-    private static Stakes Classify(ClusterScope scope, Change change)
-    {
-        var stakes = ChangeStakes.Of(change.Data);
-        if (stakes is not null)
-            return stakes.Value;
-
-        // A user's activity describes its change as text. It may delete things of its own, such as a DNS record, but nothing of a node.
-        var isUsersText = change.Data.Kind == Subjects.Other;
-        var namesNode = ReleasedText.NamesIn(change.Data).Any(name => scope.Plan.FindNode(name) is not null);
-        if (isUsersText && !namesNode)
-            return Stakes.None;
-
-        throw Refusal(change);
     }
 
     private static ConfigurationException Refusal(Change change) => new(

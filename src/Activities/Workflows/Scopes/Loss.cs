@@ -8,9 +8,6 @@ internal sealed record Loss(LossKind Kind, string Key, string Text)
 {
     public string Id => $"{Kind}:{Key}";
 
-    /// <summary>The sentence by which a saved plan of 0.6.0 or earlier knows this loss.</summary>
-    public string Released { get => field ?? Text; init; }
-
     /// <summary>For the temporary data of a replica: when its pod was created.</summary>
     public DateTime? ScratchSince { get; init; }
 
@@ -30,10 +27,6 @@ internal sealed record Loss(LossKind Kind, string Key, string Text)
 
     /// <summary>The spec itself allows expired backups.</summary>
     public bool NeedsSecondPerson => Kind is not (LossKind.Remark or LossKind.ExpiredBackup);
-
-    /// <summary>Up to 0.6.0, the start of a run accepted these without listing them.</summary>
-    public bool WasImplied => Kind
-        is LossKind.EtcdData or LossKind.Cluster or LossKind.Volume or LossKind.ClaimChanges or LossKind.BackupHistory;
 
     public static Loss OfMachine(string node, string text) => new(LossKind.Machine, node, text);
 

@@ -6,17 +6,12 @@ namespace Masterplan.Activities.Workflows.Scopes;
 /// <summary>The losses that a person has accepted for a run, as digests of their IDs. Null accepts all.</summary>
 internal sealed record LossConsent(IReadOnlyList<string>? Digests)
 {
-    private const string IdsMark = "ids";
-
     public static LossConsent All { get; } = new(Digests: null);
 
     public static LossConsent None { get; } = new([]);
 
     /// <summary>The start of a run for which a person has seen a list. Only such a list has the data of hostPaths.</summary>
     public DateTimeOffset? ListedAt { get; init; }
-
-    /// <summary>The runs of 0.6.0 and earlier have the digests of sentences, and none for an operation's purpose.</summary>
-    public bool IsOfSentences { get; init; }
 
     public bool CoversAll => Digests is null;
 
@@ -31,11 +26,7 @@ internal sealed record LossConsent(IReadOnlyList<string>? Digests)
         return await approvals.ConsentAsync(scope.Context.WorkflowExecutionContext.Id, scope.Cluster, scope.CancellationToken);
     }
 
-    public static LossConsent Parse(string text)
-    {
-        var words = text.Split('-', StringSplitOptions.RemoveEmptyEntries);
-        return new([.. words.Except([IdsMark])]) { IsOfSentences = !words.Contains(IdsMark) };
-    }
+    public static LossConsent Parse(string text) => new([.. text.Split('-', StringSplitOptions.RemoveEmptyEntries).Skip(1)]);
 
     public LossConsent With(IEnumerable<string> ids) => this with { Digests = [.. Digests ?? [], .. Of(ids).Digests!] };
 
@@ -54,21 +45,11 @@ internal sealed record LossConsent(IReadOnlyList<string>? Digests)
             return [];
 
         var accepted = Digests.ToHashSet(StringComparer.Ordinal);
-        return [.. losses.Where(loss => !IsAccepted(loss))];
-
-        bool IsAccepted(Loss loss) =>
-            accepted.Contains(DigestOf(loss.Id))
-            || accepted.Contains(DigestOf(loss.Text))
-            || accepted.Contains(DigestOf(loss.Released))
-            || (IsOfSentences && loss.WasImplied);
+        return [.. losses.Where(loss => !accepted.Contains(DigestOf(loss.Id)))];
     }
 
     /// <summary>The form in which a run's input stores a list.</summary>
-    public override string ToString()
-    {
-        var mark = IsOfSentences ? "" : IdsMark;
-        return $"{mark}-{string.Join('-', Digests ?? [])}";
-    }
+    public override string ToString() => $"ids-{string.Join('-', Digests ?? [])}";
 
     private static string DigestOf(string id) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(id)))[..12];

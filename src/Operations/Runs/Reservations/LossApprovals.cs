@@ -44,8 +44,7 @@ internal sealed class LossApprovals(
         if (!hasList && !isOverruled)
             return started;
 
-        // Up to 0.6.0, an approval had only the sentences of its losses.
-        var shown = approved.SelectMany(approval => approval.LossIds ?? approval.Consequences);
+        var shown = approved.SelectMany(approval => approval.LossIds);
         return started.With(shown) with { ListedAt = line[^1].CreatedAt };
     }
 
@@ -65,7 +64,7 @@ internal sealed class LossApprovals(
             .Where(approval => approval.Asker == asker || approval.Asker == scope.Run)
             .ToList();
         var granted = asked.FindAll(approval => approval.Decision == Approval.Approved);
-        open = LossConsent.Of(granted.SelectMany(approval => approval.LossIds!)).Uncovered(open);
+        open = LossConsent.Of(granted.SelectMany(approval => approval.LossIds)).Uncovered(open);
         if (open.Count > 0)
             throw await WaitOrStopAsync(scope, await FindOrAskAsync(scope, loss with { Items = open }, asker, operation), operation);
 
@@ -202,7 +201,7 @@ internal sealed class LossApprovals(
                 return await AskAsync(scope, id, loss, asker, operation);
 
             // It may have been approved a moment ago.
-            if (known.Decision != Approval.Approved || LossConsent.Of(known.LossIds ?? []).Uncovered(loss.Items).Count == 0)
+            if (known.Decision != Approval.Approved || LossConsent.Of(known.LossIds).Uncovered(loss.Items).Count == 0)
                 return known;
         }
     }

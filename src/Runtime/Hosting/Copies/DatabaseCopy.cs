@@ -123,7 +123,7 @@ public sealed class DatabaseCopy : IAsyncDisposable
     private static List<IEntityType> Tables(TableSet set)
     {
         using var context = set.Open();
-        return [.. context.Model.GetEntityTypes().Where(entity => entity.GetViewName() is null)];
+        return [.. context.Model.GetEntityTypes()];
     }
 
     private static string? PositionOf(IEntityType table) => table.FindProperty(PostgresModel.Position)?.GetColumnName();

@@ -1,5 +1,6 @@
 using System.Runtime.ExceptionServices;
 using DbUp.Builder;
+using DbUp.Engine;
 using DbUp.Helpers;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Store.Migrations;
@@ -88,13 +89,19 @@ internal abstract class StoreEngine
     /// <summary>Locks the key for other hosts until the result is disposed of.</summary>
     public abstract Task<IAsyncDisposable> ExcludeAsync(string key, CancellationToken cancellationToken);
 
-    /// <summary>Runs the scripts between two versions. The caller has begun a transaction.</summary>
+    /// <summary>Runs the migrations between two versions. The caller has begun a transaction.</summary>
     public void Apply(DbConnection connection, Schema schema, int from, int to)
     {
-        var result = UpgradeOn(connection).WithScripts(schema.Between(from, to, Dialect)).WithVariablesDisabled()
-            .WithExecutionTimeout(MigrationTimeout).JournalTo(new NullJournal()).LogToNowhere().Build().PerformUpgrade();
-        if (!result.Successful)
-            ExceptionDispatchInfo.Throw(result.Error);
+        var reached = from;
+        foreach (var step in schema.CodeBetween(from, to))
+        {
+            RunScripts(connection, schema.Between(reached, step.Number, Dialect));
+            step.Run(connection);
+            reached = step.Number;
+        }
+
+        RunScripts(connection, schema.Between(reached, to, Dialect));
+
         // Earlier releases read this number, so it replaces DbUp's journal.
         Execute(connection, WriteVersion(to));
     }
@@ -121,6 +128,14 @@ internal abstract class StoreEngine
         }
 
         Execute(connection, "COMMIT");
+    }
+
+    private void RunScripts(DbConnection connection, IEnumerable<SqlScript> scripts)
+    {
+        var result = UpgradeOn(connection).WithScripts(scripts).WithVariablesDisabled()
+            .WithExecutionTimeout(MigrationTimeout).JournalTo(new NullJournal()).LogToNowhere().Build().PerformUpgrade();
+        if (!result.Successful)
+            ExceptionDispatchInfo.Throw(result.Error);
     }
 
     private int VersionOf(DbConnection connection, Schema schema)

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Reflection;
 using DbUp.Engine;
 
@@ -7,7 +8,7 @@ namespace Masterplan.Runtime.Store.Migrations;
 /// The scripts that create and change the tables. An assembly with tables embeds them as <c>Migrations/DIALECT/NUMBER-name.sql</c>.
 /// The numbers count across all assemblies, and the highest one is the version of the tables.
 /// </summary>
-internal sealed class Schema(IEnumerable<Assembly> assemblies)
+internal sealed class Schema(IEnumerable<Assembly> assemblies, params IEnumerable<CodeMigration> code)
 {
     private const string Folder = "Migrations/";
 
@@ -26,6 +27,9 @@ internal sealed class Schema(IEnumerable<Assembly> assemblies)
         .Where(script => script.Dialect == dialect && script.Number > from && script.Number <= to)
         .Select(script => script.Read());
 
+    public IEnumerable<CodeMigration> CodeBetween(int from, int to) =>
+        code.Where(step => from > 0 && step.Number > from && step.Number <= to).OrderBy(step => step.Number);
+
     private sealed record Script(Assembly Assembly, string Resource, string Dialect, int Number)
     {
         public static Script Of(Assembly assembly, string resource)
@@ -41,3 +45,6 @@ internal sealed class Schema(IEnumerable<Assembly> assemblies)
         }
     }
 }
+
+/// <summary>The part of a migration that SQL cannot express. It runs after the scripts with its number, in their transaction.</summary>
+public sealed record CodeMigration(int Number, Action<DbConnection> Run);

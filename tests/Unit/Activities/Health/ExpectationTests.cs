@@ -138,7 +138,7 @@ public sealed class ExpectationTests
 
     private static string AnswerOf(string now, string before, Tolerance tolerance)
     {
-        return Expectation.Of(Of(now), new("demo", Of(before)) { HasControls = true }, tolerance) switch
+        return Expectation.Of(Of(now), new("demo", Of(before)), tolerance) switch
         {
             { Passes: true } => "pass",
             { Waits: true } => "wait",

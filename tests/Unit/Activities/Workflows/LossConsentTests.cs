@@ -22,12 +22,11 @@ public sealed class LossConsentTests
     /// <summary>The text is the consent that 0.6.0 sends for the sentence "It is lost.".</summary>
     [Theory]
     [MemberData(nameof(Kinds))]
-    public void The_consent_of_an_earlier_release_covers_its_sentences_and_the_purpose_of_its_run(string kind)
+    public void A_consent_to_sentences_covers_nothing_so_its_run_asks_again(string kind)
     {
         var shown = new Loss(Enum.Parse<LossKind>(kind), "one", "It is lost.");
         var other = new Loss(shown.Kind, "two", "Another one is lost.");
-        var isPurpose = kind is "EtcdData" or "Cluster" or "Volume" or "ClaimChanges" or "BackupHistory";
 
-        LossConsent.Parse("-500ba50ff223").Uncovered([shown, other]).ShouldBe(isPurpose ? [] : [other]);
+        LossConsent.Parse("-500ba50ff223").Uncovered([shown, other]).ShouldBe([shown, other]);
     }
 }

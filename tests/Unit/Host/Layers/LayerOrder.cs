@@ -37,6 +37,7 @@ internal static class LayerOrder
             """,
         ["src/Activities"] = """
             Composition  Workflows/Compatibility
+            Migrations
             Backups/Recovery  Backups/Undeletion  Cloud/Selftest  Health/Diagnosis  Safeguards/Prerequisites
             Clusters/Bootstrap  Backups/Drills  Workflows/Runbooks
             Safeguards/Frames

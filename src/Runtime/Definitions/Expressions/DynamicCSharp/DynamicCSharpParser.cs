@@ -5,6 +5,7 @@ internal delegate object? DynamicValue(IReadOnlyDictionary<string, object?> glob
 
 /// <summary>
 /// The C# of the first release: operators, members, indexers and formats over plain data, typed at run time. It calls no methods.
+/// DynamicExpresso's late binding cannot replace it: it lacks Variables["Name"] and mixed comparisons, and has no limit of cost.
 /// </summary>
 internal sealed class DynamicCSharpParser(string text)
 {

@@ -43,7 +43,9 @@ internal static class ShippedDecision
         if (known is { IsOffered: false } && known.Fingerprint == shipped.Fingerprint)
             return (ShippedAction.None, inUse with { Basis = known.Basis });
 
-        var basis = known is null ? UnmarkedReleases.BasisOf(shipped, versions) : known.Basis;
+        var basis = known?.Basis;
+        if (known is null && versions.Any(version => version.Fingerprint == shipped.Fingerprint))
+            basis = shipped.Fingerprint;
         // An edit that was applied to a new database has replaced the file of that time, which is stored beside it.
         if (known?.Fingerprint != shipped.Fingerprint)
             basis ??= known?.Fingerprint;

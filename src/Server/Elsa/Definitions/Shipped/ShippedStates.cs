@@ -9,7 +9,9 @@ namespace Masterplan.Server.Elsa.Definitions.Shipped;
 /// </summary>
 internal sealed class ShippedStates(ISharedStore store)
 {
-    private const string Prefix = "shipped/";
+    public const string Prefix = "shipped/";
+
+    public const string Upsert = "INSERT INTO Documents (Name, Json) VALUES (@p0, @p1) ON CONFLICT (Name) DO UPDATE SET Json=excluded.Json";
 
     public Task<ShippedRecords> ReadAsync() => store.WriteAsync(session =>
     {
@@ -24,11 +26,10 @@ internal sealed class ShippedStates(ISharedStore store)
         "SELECT Version, IsLatest, IsPublished, Json FROM Definitions WHERE DefinitionId=@p0 ORDER BY Version DESC",
         row => new StoredVersion(row.GetInt32(0), row.GetBoolean(1), row.GetBoolean(2), row.GetString(3)), id));
 
-    public Task WriteAsync(IReadOnlyList<(string Id, ShippedState State)> states) => store.WriteAsync(session => states.Sum(one =>
-        session.Execute("INSERT INTO Documents (Name, Json) VALUES (@p0, @p1) ON CONFLICT (Name) DO UPDATE SET Json=excluded.Json",
-            Prefix + one.Id, Format(one.State))));
+    public Task WriteAsync(IReadOnlyList<(string Id, ShippedState State)> states) =>
+        store.WriteAsync(session => states.Sum(one => session.Execute(Upsert, Prefix + one.Id, Format(one.State))));
 
-    private static string Format(ShippedState state) => new JsonObject
+    public static string Format(ShippedState state) => new JsonObject
     {
         ["release"] = state.Release.ToString(),
         ["sources"] = string.Join(' ', state.Sources),

@@ -5,8 +5,8 @@ namespace Masterplan.Activities.Tests.Clusters.Records;
 
 public sealed class ChangeLogTests
 {
-    private static readonly Change First = new(ChangeKind.File, "n: /a");
-    private static readonly Change Second = new(ChangeKind.Restart, "n: kubelet");
+    private static readonly Change First = Change.Of(Verbs.Write, Subjects.File, "/a", "n");
+    private static readonly Change Second = Change.Of(Verbs.Restart, Subjects.Unit, "kubelet", "n");
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -15,12 +15,12 @@ public sealed class ChangeLogTests
     {
         await using var host = await TestHost.StartAsync();
         var changes = host.Services.GetRequiredService<ChangeLog>();
-        await MakeAsync(changes, [new(ChangeKind.Api, "Creating x")]);
+        await MakeAsync(changes, [Change.Of(Verbs.Create, "ConfigMap", "x")]);
         await MakeAsync(changes, [First, Second]);
         await MakeAsync(changes, []);
         await changes.MakeAsync("other", "demo", [Second], () => Task.FromResult(true), cancellationToken: Token);
         (await changes.CountAsync("run", Token)).ShouldBe(3);
-        (await changes.ListAsync("run", Token)).ShouldBe(["api: Creating x", "file: n: /a", "restart: n: kubelet"]);
+        (await changes.ListAsync("run", Token)).ShouldBe(["api: Creating ConfigMap x", "file: n: /a", "restart: n: kubelet"]);
     }
 
     [Fact]
@@ -34,27 +34,6 @@ public sealed class ChangeLogTests
 
         (await changes.TimesAsync("run", cordon, Token)).ShouldBe(1);
         cordon.Data.ToJson().ShouldBe("""{"verb":"cordon","kind":"node","name":"n","node":"n"}""");
-    }
-
-    [Theory]
-    [InlineData("file", "n: /var/lib/etcd", Verbs.Write, Subjects.File, "/var/lib/etcd", "n")]
-    [InlineData("restart", "n: kubelet.service", Verbs.Restart, Subjects.Unit, "kubelet.service", "n")]
-    [InlineData("restart", "n: reboot", Verbs.Reboot, Subjects.Machine, "n", "n")]
-    [InlineData("api", "Cordoning node 'n'", Verbs.Cordon, Subjects.Node, "n", "n")]
-    [InlineData("api", "Creating instance 'n'", Verbs.Create, Subjects.Instance, "n", "n")]
-    [InlineData("api", "Creating ConfigMap a/b", Verbs.Create, "ConfigMap", "a/b", null)]
-    [InlineData("api", "Reserving the elastic IP", Verbs.Reserve, Subjects.ElasticIp, "api", null)]
-    public async Task The_row_of_a_release_means_the_same_change(
-        string kind, string what, string verb, string subject, string name, string? node)
-    {
-        const string Insert = "INSERT INTO Changes (Run, Cluster, At, IsMade, Kind, What) "
-            + "VALUES ('run', '', 0, TRUE, {0}, {1})";
-        await using var host = await TestHost.StartAsync();
-        var changes = host.Services.GetRequiredService<ChangeLog>();
-        await changes.Writer.ExecuteAsync(Insert, [kind, what], Token);
-
-        (await changes.TimesAsync("run", Change.Of(verb, subject, name, node), Token)).ShouldBe(1);
-        (await changes.TimesAsync("run", Change.Of(verb, subject, "other", node), Token)).ShouldBe(0);
     }
 
     [Fact]

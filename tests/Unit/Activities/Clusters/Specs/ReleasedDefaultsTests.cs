@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Masterplan.Activities.Clusters.Records.Migrations;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Nodes.Files;
@@ -70,7 +71,7 @@ public sealed class ReleasedDefaultsTests
     public void A_cluster_of_format_0_keeps_its_versions_and_gets_no_add_on()
     {
         const string Yaml = "workers: {count: 2}\nbackup: {keep: 2}";
-        var stored = new StoredSpec("demo", Yaml, ReleasedDefaults.OfFormat0(Yaml, "demo"), "v1.36.5");
+        var stored = new StoredSpec("demo", Yaml, Format0Specs.Migrate(Yaml, "demo").Resolved, "v1.36.5");
         var spec = stored.Revise("workers: {count: 2}", adoptsDefaults: false).Spec;
         (spec.Etcd.Version, spec.Network.FlannelVersion, spec.OperatingSystem.Version).ShouldBe(("v3.6.15", "v0.28.10", "4757.2.1"));
         (spec.Workers.Count, spec.Backup.Keep).ShouldBe((2, 7));
@@ -86,7 +87,7 @@ public sealed class ReleasedDefaultsTests
 
     [Fact]
     public void A_damaged_text_of_format_0_is_imported_and_keeps_its_defaults_for_the_repair() =>
-        new StoredSpec("demo", "a: [", ReleasedDefaults.OfFormat0("a: [", "demo"), "v1.36.5")
+        new StoredSpec("demo", "a: [", Format0Specs.Migrate("a: [", "demo").Resolved, "v1.36.5")
             .Revise("zone: ch-dk-2", adoptsDefaults: false).Spec.Etcd.Version.ShouldBe("v3.6.15");
 
     private static string Hash(IEnumerable<string> lines) =>

@@ -51,15 +51,11 @@ public sealed class BaselineTests
     public void A_baseline_of_a_probe_without_controls_excuses_no_fault_that_it_may_have_invented(string part, bool isExcused)
     {
         var fault = Traffic($"{part} a");
-        var ofGate = $$"""{"cluster": "demo", "problems": [{"key": "{{fault.Key}}", "part": "{{part}}", "node": "a", "state": "false"}]}""";
         var ofCheck = HealthJson.Parse($$"""{"problems": [{"key": "{{fault.Key}}", "text": ""}]}""", "baseline")!;
+        var withControls = HealthJson.Parse(HealthJson.Of(new("demo", [fault])), "baseline")!;
 
-        var stored = JsonSerializer.Deserialize<Baseline>(ofGate, JsonSerializerOptions.Web)!;
-
-        stored.WithoutDoubtfulProblems().Explains(fault).ShouldBe(isExcused);
-        (stored with { HasControls = true }).WithoutDoubtfulProblems().Explains(fault).ShouldBeTrue();
-        Worse(ofCheck, ofCheck).Count.ShouldBe(isExcused ? 0 : 1);
-        Worse(ofCheck, ofCheck with { HasControls = true }).ShouldBeEmpty();
+        Worse(withControls, ofCheck).Count.ShouldBe(isExcused ? 0 : 1);
+        Worse(withControls, withControls).ShouldBeEmpty();
     }
 
     private static Condition Traffic(string text)

@@ -22,13 +22,6 @@ public sealed class InterlockCheckTests
         (await IsMadeAsync(change)).ShouldBe(isMade);
     }
 
-    [Theory]
-    [InlineData("Deleting DNS record 'www'", true)]
-    [InlineData("Labelling the rack of 'demo-master-1'", true)]
-    [InlineData("Deleting the disk of 'demo-master-1'", false)]
-    public async Task A_change_in_a_users_words_may_not_take_anything_from_a_node(string text, bool isMade) =>
-        (await IsMadeAsync(new(ChangeKind.Api, text))).ShouldBe(isMade);
-
     private static async Task<bool> IsMadeAsync(Change change)
     {
         var token = TestContext.Current.CancellationToken;
@@ -52,7 +45,7 @@ public sealed class MakeChange : ClusterActivity
 
     protected override Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        var change = new Change(ChangeKind.Api, "A change") { Data = ChangeData.FromJson(scope.Context.Get(Change)!) };
+        var change = new Change(ChangeKind.Api, "A change", ChangeData.FromJson(scope.Context.Get(Change)!));
         return scope.ChangeAsync([change], () => Task.FromResult(scope.Service<Workflows.Steps.ProbeScript>().Act(scope.Context)));
     }
 }

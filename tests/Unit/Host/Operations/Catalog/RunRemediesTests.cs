@@ -97,17 +97,6 @@ public sealed class RunRemediesTests
         $"{RunRemedies.Of([IncidentOf(cause) with { SkipRefusal = "No." }], "demo")}".ShouldNotContain("skip");
     }
 
-    [Theory]
-    [InlineData(null, "Masterplan.Activities.Nodes.NodeException", "Its address is unknown: its instance was not launched.", "not-launched")]
-    [InlineData(null, "Masterplan.Activities.Steps.NotInTimeException", "it is full (NOSPACE)", "etcd-full")]
-    [InlineData("other", "Masterplan.Activities.Gates.GateException", "", "gate-fails")]
-    [InlineData("other", "Some.Later.Namespace.GateException", "", "gate-fails")]
-    [InlineData("master-away", "Masterplan.Activities.Steps.NotInTimeException", "", "master-away")]
-    [InlineData("step-input:Node", "Masterplan.Activities.Steps.ConfigurationException", "", "step-input")]
-    [InlineData("spec:", "Masterplan.Activities.Steps.ConfigurationException", "", "spec")]
-    public void An_incident_of_an_earlier_release_has_its_cause(string? stored, string fault, string message, string cause) =>
-        (IncidentOf(stored) with { ExceptionType = fault, Message = message }).ReadCause().Code.ShouldBe(cause);
-
     private static Incident IncidentOf(string? cause) => new("i", "r", "r", "e", "s", "s", "", "Step", "It failed.", "", null, default) { Cause = cause };
 
     private static string TextOf(Remedy remedy) => string.Join("; ", remedy.Commands.Select(command => string.Join(' ', command)));

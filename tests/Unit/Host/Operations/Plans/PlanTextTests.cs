@@ -1,6 +1,7 @@
 using Masterplan.Activities.Clusters.Plans;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Migrations;
 using Masterplan.Operations.Plans;
 
 namespace Masterplan.Host.Tests.Operations.Plans;
@@ -20,7 +21,7 @@ public sealed class PlanTextTests
         Losses = ["Pod 'a' is lost.", "Pod 'b' is lost."],
         Changes = [.. Fields.Select(change => $"{change}")],
         ChangedFields = Fields,
-        Steps = [.. Enumerable.Range(1, 12).SelectMany(number => StepsOf($"w-{number}")), new("w-12", "revert", "file", "w-12: /etc/hosts")],
+        Steps = [.. Enumerable.Range(1, 12).SelectMany(number => StepsOf($"w-{number}")), StepOf("w-12", "revert", "file", "w-12: /etc/hosts")],
     };
 
     [Fact]
@@ -47,7 +48,7 @@ public sealed class PlanTextTests
     [Fact]
     public void A_cordon_that_the_run_removes_again_is_one_line()
     {
-        var plan = Plan with { Steps = [.. StepsOf("w-1"), new("w-1", "change", "api", "Uncordoning node 'w-1'")] };
+        var plan = Plan with { Steps = [.. StepsOf("w-1"), StepOf("w-1", "change", "api", "Uncordoning node 'w-1'")] };
 
         var lines = PlanText.Lines(plan, isVerbose: false).Where(line => line.Contains("ordon", StringComparison.Ordinal));
 
@@ -70,7 +71,7 @@ public sealed class PlanTextTests
     [InlineData("delete", "api", "Removing member 'w' from infra-etcd", "remove   member 'w' from infra-etcd")]
     [InlineData("delete", "file", "w: /etc/hosts removed", "delete   /etc/hosts")]
     public void A_line_has_one_verb(string action, string kind, string what, string line) =>
-        PlanRow.Of(new("w", action, kind, what), "w").Line.ShouldBe(line);
+        PlanRow.Of(StepOf("w", action, kind, what), "w").Line.ShouldBe(line);
 
     [Fact]
     public void A_verbose_plan_has_every_step_and_change()
@@ -81,10 +82,16 @@ public sealed class PlanTextTests
         lines.Count(line => line.StartsWith("Change: ", StringComparison.Ordinal)).ShouldBe(Plan.Changes.Count);
     }
 
+    private static PlannedStep StepOf(string node, string action, string kind, string what)
+    {
+        var data = ChangeSentences.Read(ChangeLog.KindOf(kind), what);
+        return new(node, action, kind, what) { Verb = data.Verb, SubjectKind = data.Kind, SubjectName = data.Name };
+    }
+
     private static PlannedStep[] StepsOf(string node) =>
     [
-        new(node, "change", "api", $"Cordoning node '{node}'"),
-        new(node, "delete", "api", $"Evicting pod 'default/of{node}' from '{node}'"),
-        .. "abc".Select(file => new PlannedStep(node, "change", "file", $"{node}: /etc/{file}")),
+        StepOf(node, "change", "api", $"Cordoning node '{node}'"),
+        StepOf(node, "delete", "api", $"Evicting pod 'default/of{node}' from '{node}'"),
+        .. "abc".Select(file => StepOf(node, "change", "file", $"{node}: /etc/{file}")),
     ];
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Workflows.Steps;
+using Masterplan.Host.Tests.Server.Formats;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Activities.Http;
@@ -78,6 +79,7 @@ public sealed class RequestKeyTests(SteeredServer fixture) : IClassFixture<Steer
         var request = new HttpRequestData { Id = "old", Method = "POST", Path = call.Path, Content = JsonNode.Parse(call.Body) };
         var start = new StartRequest(trial.Workflow) { IdempotencyKey = $"{trial.Workflow} build-1", Input = request.ToInput(), TriggerActivityId = "hook" };
         var run = await fixture.Get<IWorkflowRuntime>().StartAsync(start, Token);
+        await Format11Tests.MigrateAsync(fixture.Get<IServiceProvider>());
 
         var other = await trial.SendAsync(call.Other, key, "build-1");
         var repeated = await trial.SendAsync(call, key, "build-1");

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Certificates.Keys;
 using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Records.Migrations;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Operations.Access;
@@ -62,7 +63,7 @@ public sealed class StoredSpecsTests : IAsyncLifetime
     [Fact]
     public async Task Newer_defaults_are_mentioned_and_planned_only_on_request()
     {
-        await StoreAsync("demo", Small, ReleasedDefaults.OfFormat0(Small, "demo"));
+        await StoreAsync("demo", Small, Format0Specs.Migrate(Small, "demo").Resolved);
         (await GetAsync("/api/clusters")).ShouldContain("newer defaults");
         (await GetAsync("/")).ShouldContain("etcd.version: v3.6.15");
         (await GetAsync("/clusters/demo/spec")).ShouldContain("name=\"AdoptDefaults\"");
@@ -79,7 +80,7 @@ public sealed class StoredSpecsTests : IAsyncLifetime
     [Fact]
     public async Task A_plan_warns_that_a_cluster_of_the_first_release_is_reconfigured()
     {
-        await StoreAsync("demo", Small, ReleasedDefaults.OfFormat0(Small, "demo"));
+        await StoreAsync("demo", Small, Format0Specs.Migrate(Small, "demo").Resolved);
         _server.Services.GetRequiredService<ClusterSecrets>().SaveCertificates("demo", CertificateHolders.People,
             new Dictionary<string, IssuedCertificate> { [CertificateProfiles.SuperAdmin] = new CertificateFactory(TimeProvider.System).CreateAuthority("old") });
         (await PostAsync("/api/clusters/demo/plan", [], HttpStatusCode.OK))["warnings"]!.ToString().ShouldContain("restarts etcd");
@@ -88,7 +89,7 @@ public sealed class StoredSpecsTests : IAsyncLifetime
     [Fact]
     public async Task An_operator_may_apply_the_printed_spec_but_not_choose_an_image()
     {
-        await StoreAsync("demo", Small, ReleasedDefaults.OfFormat0(Small, "demo"));
+        await StoreAsync("demo", Small, Format0Specs.Migrate(Small, "demo").Resolved);
         (await GetAsync("/api/clusters/demo/spec")).ShouldBe(Small);
         var resolved = await GetAsync("/api/clusters/demo/spec?resolved=true");
         var foreign = resolved.Replace("registry.k8s.io/pause", "example.org/pause", StringComparison.Ordinal);

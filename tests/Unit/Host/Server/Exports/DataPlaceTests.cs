@@ -48,7 +48,7 @@ public sealed class DataPlaceTests(BuiltCluster cluster, DatabaseServer server) 
         var postgres = await server.NewDatabaseAsync();
         await ExportAsync();
         await ImportAsync(() => ServerAsync(postgres));
-        await DatabaseServer.ExecuteAsync(postgres, "INSERT INTO Changes (Run, Cluster, Kind, What, At, IsMade) VALUES ('a', 'b', 'c', 'd', 1, true)");
+        await DatabaseServer.ExecuteAsync(postgres, "INSERT INTO Changes (Run, Cluster, Kind, What, At, IsMade, Data) VALUES ('a', 'b', 'c', 'd', 1, true, '{}')");
     }
 
     [Fact]
@@ -61,7 +61,7 @@ public sealed class DataPlaceTests(BuiltCluster cluster, DatabaseServer server) 
         var writing = Task.Run(async () =>
         {
             while (!enough.IsCancellationRequested)
-                await DatabaseServer.ExecuteAsync(postgres, "WITH change AS (INSERT INTO Changes (Run, Cluster, Kind, What, At, IsMade) VALUES ('a', 'b', 'c', 'd', 1, true)) INSERT INTO WorkItems (Id, InstanceId, Kind, CreatedAt) VALUES (gen_random_uuid(), 'a', 0, 1)");
+                await DatabaseServer.ExecuteAsync(postgres, "WITH change AS (INSERT INTO Changes (Run, Cluster, Kind, What, At, IsMade, Data) VALUES ('a', 'b', 'c', 'd', 1, true, '{}')) INSERT INTO WorkItems (Id, InstanceId, Kind, CreatedAt) VALUES (gen_random_uuid(), 'a', 0, 1)");
         }, Token);
         var counts = new List<int>();
         for (var export = 0; export < 6; export++)

@@ -15,17 +15,15 @@ namespace Masterplan.Host.Tests.Server.Formats;
 public sealed class MigrationTests(DatabaseServer server) : IClassFixture<DatabaseServer>, IDisposable
 {
     // Defaults are left out, because a column that is added to existing rows needs one, and the model does not.
-    // The model calls the view DisruptionLocks a table, so that it can write there.
     private const string SqliteShape = """
         SELECT m.name, c.name, c.type, c."notnull", c.pk FROM sqlite_master m, pragma_table_info(m.name) c WHERE m.type = 'table'
-            AND m.name <> 'DisruptionLocks'
         UNION ALL SELECT tbl_name, name, sql, 0, 0 FROM sqlite_master WHERE type = 'index' AND sql IS NOT NULL ORDER BY 1, 2
         """;
 
     private const string PostgresShape = """
         SELECT concat_ws(' ', table_name, column_name, data_type, is_nullable, collation_name, is_identity)
-        FROM information_schema.columns WHERE table_schema = 'public' AND table_name <> 'disruptionlocks'
-        UNION ALL SELECT indexdef FROM pg_indexes WHERE schemaname = 'public' AND tablename <> 'disruptionlocks'
+        FROM information_schema.columns WHERE table_schema = 'public'
+        UNION ALL SELECT indexdef FROM pg_indexes WHERE schemaname = 'public'
         UNION ALL SELECT sequence_name FROM information_schema.sequences WHERE sequence_schema = 'public' ORDER BY 1
         """;
 
@@ -98,26 +96,16 @@ public sealed class MigrationTests(DatabaseServer server) : IClassFixture<Databa
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Programs_still_read_and_write_locks_as_rows(bool isPostgres)
+    public async Task No_row_of_the_first_release_keeps_its_old_shape(bool isPostgres)
     {
-        await using var services = await (await EmptyAsync("new", isPostgres)).ServicesAsync();
-        var databases = services.GetRequiredService<IDbContextFactory<ClusterDatabase>>();
-        var locks = new DisruptionLock(databases, TimeProvider.System);
-        await using var database = await databases.CreateDbContextAsync(Token);
-        var taken = await locks.TakeAsync("demo", "first", "a test", Token);
+        var data = await ReleasedAsync(DataSet.Format1, isPostgres);
 
-        var row = await database.DisruptionLocks.AsTracking().SingleAsync(Token);
-        (row.Owner, row.Purpose, row.Fence, row.ExpiresAt).ShouldBe(("first", "a test", 1, taken.ExpiresAt));
+        await data.OpenAsync();
 
-        row.Owner = "second";
-        database.DisruptionLocks.Add(new() { Cluster = "other", Owner = "third", ExpiresAt = row.ExpiresAt });
-        await database.SaveChangesAsync(Token);
-        (await locks.FindAsync("demo", Token)).ShouldBe(taken with { Owner = "second" });
-        (await locks.FindAsync("other", Token)).ShouldNotBeNull().Owner.ShouldBe("third");
-
-        database.DisruptionLocks.Remove(row);
-        await database.SaveChangesAsync(Token);
-        (await locks.FindAsync("demo", Token)).ShouldBeNull();
+        (await data.QueryAsync("SELECT DISTINCT substr(Data, 1, 7) FROM Changes")).ShouldBe(["{\"verb\""]);
+        (await data.QueryAsync("SELECT Resolved FROM Clusters")).ShouldBe(["""{"syntax":2}"""]);
+        (await data.QueryAsync("SELECT Id FROM Incidents WHERE Cause IS NULL")).ShouldBeEmpty();
+        (await data.QueryAsync("SELECT Name FROM Documents")).ShouldContain("shipped/worker-add");
     }
 
     [Fact]

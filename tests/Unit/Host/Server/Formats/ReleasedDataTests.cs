@@ -37,6 +37,10 @@ public sealed class ReleasedDataTests(DatabaseServer server) : IClassFixture<Dat
         await importedPostgres.ImportAsync(set.Export);
 
         var expected = await folder.ContentAsync();
+
+        // The migration adds a document for each workflow that this release has shipped.
+        if (release == DataSet.Format1)
+            stored["Documents"] += Directory.GetFiles(Repository.PathOf("tests", "Released", "Workflows", "430744d9")).Length;
         foreach (var (table, count) in stored)
             RowsOf(table, expected, stored.ContainsKey("DisruptionLocks")).Count().ShouldBe(count, table);
         foreach (var data in new[] { folder, postgres, importedFolder, importedPostgres })

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Masterplan.Host.Tests.Server.Formats;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Workflows;
@@ -33,6 +34,7 @@ public sealed class EarlierReleasesTests : IAsyncLifetime
     {
         foreach (var workflow in releases.SelectMany(Released))
             await Definitions.ImportAsync(workflow.Document.ToJsonString(), Token);
+        await Format11Tests.MigrateAsync(_server.Services);
         (await Shipped.OfferedAsync()).ShouldBeEmpty();
 
         await Shipped.ProvideAsync(Token);
@@ -65,6 +67,7 @@ public sealed class EarlierReleasesTests : IAsyncLifetime
         const string Id = "cluster-bootstrap";
         await Definitions.ImportAsync(Released(release).Single(workflow => workflow.Id == Id).Document.ToJsonString(), Token);
         await Definitions.RetractAsync(Id, Token);
+        await Format11Tests.MigrateAsync(_server.Services);
 
         await Shipped.ProvideAsync(Token);
 
@@ -141,6 +144,7 @@ public sealed class EarlierReleasesTests : IAsyncLifetime
               "text": { "typeName": "String", "expression": { "type": "Literal", "value": "Hello <b>" } } }
             """));
         await Definitions.ImportAsync(document.ToJsonString(), Token);
+        await Format11Tests.MigrateAsync(_server.Services);
         return document;
     }
 

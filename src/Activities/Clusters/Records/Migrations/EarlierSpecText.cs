@@ -1,6 +1,7 @@
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Workflows.Steps;
 
-namespace Masterplan.Activities.Clusters.Specs;
+namespace Masterplan.Activities.Clusters.Records.Migrations;
 
 /// <summary>
 /// Earlier releases read null as a string and a list as an empty label. They ignored all that followed an empty first document.
@@ -8,8 +9,32 @@ namespace Masterplan.Activities.Clusters.Specs;
 /// </summary>
 internal static class EarlierSpecText
 {
+    /// <summary>Damaged values stay as they are, and <see cref="StoredSpec"/> reports them.</summary>
+    public static (string Yaml, string Resolved) Migrate(string yaml, string? resolved)
+    {
+        resolved ??= "{}";
+        if (Parse(resolved) is not { } values)
+            return (Translate(yaml), resolved);
+        if (!values.TryAdd("syntax", ResolvedValues.Syntax))
+            return (yaml, resolved);
+
+        return (Translate(yaml), values.ToJsonString());
+    }
+
+    private static JsonObject? Parse(string resolved)
+    {
+        try
+        {
+            return JsonNode.Parse(resolved) as JsonObject;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>A text that means today what this one meant then. Most texts stay as they are.</summary>
-    public static string Translate(string yaml)
+    private static string Translate(string yaml)
     {
         try
         {

@@ -1,10 +1,11 @@
 using DbUp;
 using DbUp.Helpers;
 using DbUp.Sqlite.Helpers;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Workflows.Steps;
 using Microsoft.Data.Sqlite;
 
-namespace Masterplan.Activities.Clusters.Records;
+namespace Masterplan.Activities.Migrations;
 
 /// <summary>A SQLite file with the tables of <see cref="ClusterDatabase"/> alone, as the module for Elsa servers keeps one.</summary>
 internal static class ClusterFile
@@ -19,8 +20,7 @@ internal static class ClusterFile
     /// <summary>Creates the tables, or migrates them in one transaction after a copy of the file.</summary>
     public static void Migrate(string path)
     {
-        var assembly = typeof(ClusterFile).Assembly;
-        var newest = assembly.GetManifestResourceNames().Max(NumberOf);
+        var newest = typeof(ClusterFile).Assembly.GetManifestResourceNames().Max(NumberOf);
         using var connection = Open(path);
         using var transaction = connection.BeginTransaction();
         var found = Convert.ToInt32(Execute(connection, ReadVersion), CultureInfo.InvariantCulture);
@@ -31,13 +31,24 @@ internal static class ClusterFile
                 $"A newer Masterplan wrote it: its tables have version {found}, and this module supports version {newest}.");
         if (found > 0)
             Copy(path, $"{path}.schema-{found}");
+
+        RunScripts(connection, path, found, ClusterFormat11.Number);
+        if (found < ClusterFormat11.Number)
+            ClusterFormat11.Migrate(new(connection));
+        RunScripts(connection, path, Math.Max(found, ClusterFormat11.Number), newest);
+        Execute(connection, $"PRAGMA user_version={newest}");
+        transaction.Commit();
+    }
+
+    private static void RunScripts(SqliteConnection connection, string path, int from, int to)
+    {
         var result = DeployChanges.To.SqliteDatabase(new SharedConnection(connection))
-            .WithScriptsEmbeddedInAssembly(assembly, resource => NumberOf(resource) > found && !ReadsRuns(resource))
+            .WithScriptsEmbeddedInAssembly(typeof(ClusterFile).Assembly, IsDue)
             .WithVariablesDisabled().JournalTo(new NullJournal()).LogToNowhere().Build().PerformUpgrade();
         if (!result.Successful)
             throw new InvalidOperationException($"The database '{path}' was not migrated: {result.Error.Message}", result.Error);
-        Execute(connection, $"PRAGMA user_version={newest}");
-        transaction.Commit();
+
+        bool IsDue(string resource) => NumberOf(resource) > from && NumberOf(resource) <= to && !ReadsRuns(resource);
     }
 
     /// <summary>An Elsa server keeps its runs elsewhere.</summary>

@@ -1,13 +1,9 @@
-using System.Text.RegularExpressions;
-using Masterplan.Activities.Workflows.Steps;
+using Masterplan.Activities.Clusters.Records;
 
-namespace Masterplan.Activities.Clusters.Records;
+namespace Masterplan.Activities.Migrations;
 
-/// <summary>
-/// The only code that parses Masterplan's own sentences. Releases up to 0.3.0 stored nothing else, and users'
-/// activities still describe a change as text. The wording here is that of those releases, and never changes.
-/// </summary>
-internal static partial class ReleasedText
+/// <summary>Releases up to 0.3.0 stored a change only as a sentence. The wording here is that of those releases.</summary>
+internal static class ChangeSentences
 {
     private static readonly Dictionary<string, string> Gerunds = new(StringComparer.Ordinal)
     {
@@ -43,48 +39,19 @@ internal static partial class ReleasedText
     /// <summary>
     /// Recovers as much as decisions need. Any other subject is <see cref="Subjects.Other"/>.
     /// </summary>
-    public static ChangeData ReadChange(ChangeKind kind, string what)
+    public static ChangeData Read(ChangeKind kind, string what)
     {
         if (kind != ChangeKind.Api)
-            return what.Split(
-                ": ", 2) is [var node, var rest] ? OnNode(kind, node, rest) : OnNode(kind, null, what);
+            return what.Split(": ", 2) is [var node, var rest] ? OnNode(kind, node, rest) : OnNode(kind, null, what);
         if (what.Split(' ') is ["infra-etcd:", "reboot", "lock", var how, "for", var holder])
-            return new(
-                how == "taken" ? Verbs.Take : Verbs.Release, Subjects.RebootLock, "infra", Bare(holder));
+            return new(how == "taken" ? Verbs.Take : Verbs.Release, Subjects.RebootLock, "infra", Bare(holder));
 
         var words = what.Split(' ', 2);
         if (words.Length < 2 || !Gerunds.TryGetValue(words[0], out var verb))
-            return new(Verbs.Other, Subjects.Other, what);
+            return new("other", Subjects.Other, what);
 
         var (subject, name) = SubjectOf(verb, words[1]);
         return new(verb, subject, name, Subjects.IsNamedAsNode(subject) ? name : null);
-    }
-
-    /// <summary>The names that may be the node of a change with an unknown subject.</summary>
-    public static IEnumerable<string> NamesIn(ChangeData change)
-    {
-        if (change.Kind != Subjects.Other || change.Name.Contains("group '"))
-            return [];
-
-        return Quoted().Matches(change.Name).Select(match => match.Groups[1].Value);
-    }
-
-    /// <summary>For an incident that was stored without its cause.</summary>
-    public static Cause ReadCause(string message) => message switch
-    {
-        _ when Causes.QuotesFullEtcd(message) => new Cause.EtcdFull(),
-        _ when message.Contains("its instance was not launched", StringComparison.Ordinal) => new Cause.NotLaunched(""),
-        _ => new Cause.Other(),
-    };
-
-    /// <summary>For the audit entry of a start. A part that it lacks is empty.</summary>
-    public static (string Reason, string Changes) ReadStart(string who, string what, string? detail)
-    {
-        if (who.StartsWith("cluster-autoscaler ", StringComparison.Ordinal))
-            return (what, "");
-
-        var parts = Start().Match(detail ?? "").Groups;
-        return (parts["reason"].Value, parts["changes"].Value);
     }
 
     private static ChangeData OnNode(ChangeKind kind, string? node, string text) =>
@@ -117,12 +84,4 @@ internal static partial class ReleasedText
         };
 
     private static string Bare(string quoted) => quoted.Trim('\'');
-
-    [GeneratedRegex(
-        @"\AStart '[^']*'( version \d+)?( with (?<changes>.*?))?(; Reason: (?<reason>.*))?\z",
-        RegexOptions.Singleline)]
-    private static partial Regex Start();
-
-    [GeneratedRegex("'([^']+)'")]
-    private static partial Regex Quoted();
 }

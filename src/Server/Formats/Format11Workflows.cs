@@ -1,9 +1,11 @@
+using Masterplan.Activities.Migrations;
 using Masterplan.Operations.Workflows;
+using Masterplan.Server.Elsa.Definitions.Shipped;
 
-namespace Masterplan.Server.Elsa.Definitions.Shipped;
+namespace Masterplan.Server.Formats;
 
 /// <summary>The releases before 0.2.0 did not record which versions they had shipped, so those are recognised by their content.</summary>
-internal static class UnmarkedReleases
+internal static class Format11Workflows
 {
     /// <summary>Newer ones come first. A fingerprint includes the workflow's id, so it matches no version of another workflow.</summary>
     private static readonly string[] Fingerprints =
@@ -20,7 +22,19 @@ internal static class UnmarkedReleases
         "09c6d193515ea083", "9da6f41392c1e215", "bedc21db9c423863", "6623f476b8096cc3", "f8d60429cef414d5", "75e8c4aeeefb5f8c",
     ];
 
-    /// <summary>The newest shipped content among the versions; null if all are the user's own.</summary>
-    public static string? BasisOf(ShippedWorkflow shipped, IReadOnlyList<StoredVersion> versions) =>
-        Fingerprints.Prepend(shipped.Fingerprint).FirstOrDefault(known => versions.Any(one => one.Fingerprint == known));
+    /// <summary>Records the newest shipped content of each workflow, as if its release had done so.</summary>
+    public static void MarkShipped(MigratedTables tables)
+    {
+        var versions = tables.Read(
+            "SELECT DefinitionId, Json FROM Definitions WHERE 'shipped/' || DefinitionId NOT IN (SELECT Name FROM Documents)",
+            row => (Id: row.GetString(0), Fingerprint: StoredVersion.FingerprintOf(row.GetString(1))));
+        foreach (var workflow in versions.ToLookup(version => version.Id, version => version.Fingerprint))
+        {
+            if (Fingerprints.FirstOrDefault(workflow.Contains) is not { } basis)
+                continue;
+
+            var state = new ShippedState(new(0, 1, 0), Sources: [basis], basis, basis, IsOffered: false);
+            tables.Execute(ShippedStates.Upsert, ShippedStates.Prefix + workflow.Key, ShippedStates.Format(state));
+        }
+    }
 }
