@@ -16,10 +16,14 @@ using Masterplan.Exoscale.Zones;
 namespace Masterplan.Exoscale;
 
 /// <summary>Create one client per zone and key, and keep it: it holds the connection pool. It is safe for concurrent use.</summary>
-internal sealed class ExoscaleApi(
-    ExoscaleOptions options, TimeProvider? clock = null, HttpMessageHandler? connection = null) : IExoscaleApi, IDisposable
+internal sealed class ExoscaleApi : IExoscaleApi, IDisposable
 {
-    private readonly ExoscaleRequests _requests = new(options.Validate(), clock ?? TimeProvider.System, connection ?? Connection(options));
+    private readonly ExoscaleRequests _requests;
+
+    public ExoscaleApi(ExoscaleOptions options, TimeProvider? clock = null, HttpMessageHandler? connection = null) =>
+        _requests = new(options.Validate(), clock ?? TimeProvider.System, connection ?? Connection(options));
+
+    private ExoscaleApi(ExoscaleRequests requests) => _requests = requests;
 
     public ZoneApi Zones => new ZoneApi(_requests);
 
@@ -57,6 +61,8 @@ internal sealed class ExoscaleApi(
         UseCookies = false,
     };
 
+    public IExoscaleApi ReadOnly(Func<string, Exception> refusal) => new ExoscaleApi(new ExoscaleRequests(_requests, refusal));
+
     public void Dispose() => _requests.Dispose();
 }
 
@@ -91,6 +97,9 @@ internal interface IExoscaleApi
     IOperationApi Operations { get; }
 
     QuotaApi Quotas { get; }
+
+    /// <summary>A client that sends no change. It throws the refusal, which gets the method and the path.</summary>
+    IExoscaleApi ReadOnly(Func<string, Exception> refusal);
 }
 
 internal sealed record ResourceRef(Guid Id);

@@ -20,7 +20,7 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed, IMayFail
 {
     internal const string Effect = "A backup is taken.";
 
-    private const string TakenProperty = "Taken";
+    private static readonly StepProperty<string> TakenProperty = new("Taken");
 
     public BackupEtcd() => AttemptTimeout = new(VolumeBackup.AttemptTimeout);
 
@@ -53,7 +53,7 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed, IMayFail
         if (await IsUnwantedAsync(scope))
             return Progress.Skipped;
 
-        var taken = scope.Context.GetProperty<string>(TakenProperty);
+        var taken = scope.Context.Get(TakenProperty);
         var runs = await scope.ActiveRunsAsync();
 
         // These do not wait for a scheduled backup, which may be retrying because the masters are lost.
@@ -111,7 +111,7 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed, IMayFail
     /// <summary>The wait stores a checkpoint, so that a crash does not repeat the part of etcd.</summary>
     private static Progress ContinueWithVolumes(ActivityExecutionContext context, string id)
     {
-        context.SetProperty(TakenProperty, id);
+        context.Set(TakenProperty, id);
         RenewDeadline(context);
         return Progress.NotYet("etcd is saved. Snapshots of the volumes are being taken", TimeSpan.Zero);
     }

@@ -46,10 +46,10 @@ public sealed class ChooseBackup : ClusterActivity, IPreviewed
     private async Task<EtcdBackup> FindOnceAsync(ClusterScope scope)
     {
         var named = scope.Context.Get(Backup) ?? "";
-        var property = $"Backup {named}";
-        var id = scope.Context.GetProperty<string>(property) ?? named;
+        var property = new StepProperty<string>($"Backup {named}");
+        var id = scope.Context.Get(property) ?? named;
         var backup = await scope.Service<EtcdBackups>().FindAsync(scope.Cluster, id, scope.CancellationToken);
-        scope.Context.SetProperty(property, backup.Id);
+        scope.Context.Set(property, backup.Id);
         return backup;
     }
 

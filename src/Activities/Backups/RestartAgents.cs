@@ -33,7 +33,7 @@ public sealed class RestartAgents : ClusterActivity, IPreviewed
                 RenewDeadline(scope.Context);
         }
 
-        async Task<Progress?> AdvanceAsync(INode node)
+        async Task<Progress> AdvanceAsync(INode node)
         {
             var mark = TextFile.Readable(NodePaths.AgentsRestarted, $"{scope.Run}\n");
             var found = await node.InspectAsync([mark.Path], scope.CancellationToken);
@@ -44,7 +44,7 @@ public sealed class RestartAgents : ClusterActivity, IPreviewed
             var withFlannel = scope.Plan.Spec.Network.IsFlannel()
                 && (!isWorker || await KnowsAnyMasterAsync(scope, node));
             var needsPlace = withFlannel && isWorker;
-            if (needsPlace && await queue.EnterAsync(node) is { } queued)
+            if (needsPlace && await queue.EnterAsync(node) is { IsDone: false } queued)
             {
                 isAnyQueued = true;
                 return queued;
@@ -53,11 +53,9 @@ public sealed class RestartAgents : ClusterActivity, IPreviewed
             string[] agents = withFlannel ? [NodeUnits.Flanneld, NodeUnits.Kubelet] : [NodeUnits.Kubelet];
             await scope.RestartAsync(node, agents);
             await node.UploadAsync([mark], scope.CancellationToken);
-            return needsPlace ? Progress.NotReady(node.Name, $"Node '{node.Name}' restarts its agents") : null;
+            return needsPlace ? Progress.NotReady(node.Name, $"Node '{node.Name}' restarts its agents") : Progress.Done;
         }
     }
-
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     /// <summary>The address of a deleted worker may belong to another machine by now. Without the cloud, its host key shows that.</summary>
     private static async Task<IEnumerable<PlannedNode>> ExistingAsync(ClusterScope scope)

@@ -72,7 +72,7 @@ public sealed class RestoreEtcd : ClusterActivity, IPreviewed, IMayBeExempt
         {
             await StopAsync(scope, node);
             await scope.RestartAsync(node, [NodeUnits.InfraEtcd]);
-            return null;
+            return Progress.Done;
         });
     }
 
@@ -159,7 +159,7 @@ public sealed class RestoreEtcd : ClusterActivity, IPreviewed, IMayBeExempt
     internal static Task TakeOutOfServiceAsync(ClusterScope scope, string master) =>
         scope.RememberAsync(master, row => (row.ConfiguredAt, row.EtcdJoins) = (null, null));
 
-    private static async Task<Progress?> SwapAsync(ClusterScope scope, INode node)
+    private static async Task<Progress> SwapAsync(ClusterScope scope, INode node)
     {
         foreach (var etcd in EtcdCluster.All)
         {
@@ -176,10 +176,10 @@ public sealed class RestoreEtcd : ClusterActivity, IPreviewed, IMayBeExempt
             });
         }
 
-        return null;
+        return Progress.Done;
     }
 
-    internal static async Task<Progress?> StopAsync(ClusterScope scope, INode node)
+    internal static async Task<Progress> StopAsync(ClusterScope scope, INode node)
     {
         var inactive = await node.InactiveAsync([NodeUnits.InfraEtcd], scope.CancellationToken);
         if (inactive.Count == 0)
@@ -195,7 +195,7 @@ public sealed class RestoreEtcd : ClusterActivity, IPreviewed, IMayBeExempt
         var result = await node.RunAsync(new("systemctl", "is-active", NodeUnits.InfraEtcd), scope.CancellationToken);
         var state = result.Output.Trim();
         if (state is "inactive" or "failed")
-            return null;
+            return Progress.Done;
 
         return Progress.NotReady(node.Name, $"infra-etcd on '{node.Name}' is {state}");
     }

@@ -5,6 +5,7 @@ using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale.BlockStorage;
 
 namespace Masterplan.Activities.Backups;
@@ -18,10 +19,10 @@ public sealed class ReturnVolumes : CloudActivity, IPreviewed
 {
     private static readonly ApiPath Attachments = ApiPath.List<V1VolumeAttachment>();
 
-    private protected override async Task<CloudStep> NextAsync(ClusterScope scope)
+    private protected override async Task<Progress> NextAsync(ClusterScope scope)
     {
         if (!scope.Plan.Spec.AddOns.Volumes)
-            return CloudStep.Settled;
+            return Progress.Done;
 
         var api = await scope.AnyApiServerAsync();
         var token = scope.CancellationToken;
@@ -35,7 +36,7 @@ public sealed class ReturnVolumes : CloudActivity, IPreviewed
         var nodes = resources.Where(entry => entry.Kind == ResourceKinds.Instance).ToList();
 
         var moved = new List<Volume>();
-        var waiting = CloudStep.Settled;
+        var waiting = Progress.Done;
         var ofCluster = volumes.Where(one =>
             namesById.Contains($"{one.Id}") || ClusterVolumes.IsOf(scope.Plan, one.Name, one.CreatedAt));
         foreach (var volume in ofCluster)
@@ -50,7 +51,7 @@ public sealed class ReturnVolumes : CloudActivity, IPreviewed
                 continue;
 
             if (volume.State != VolumeState.Attached || await IsUsedAsync(scope, holder, volume, names.Append(volume.Name)))
-                waiting = CloudStep.Waiting($"Node '{holder}' still uses volume '{volume.Name}'");
+                waiting = CloudOrders.Wait($"Node '{holder}' still uses volume '{volume.Name}'");
             else
                 moved.Add(volume);
         }

@@ -13,7 +13,7 @@ namespace Masterplan.Activities.Backups;
 public sealed class StageEtcdRestore : ClusterActivity, IPreviewed
 {
     /// <summary>All masters get the same backup, also if 'latest' means another one in a later attempt.</summary>
-    private const string StagingProperty = "Staging";
+    private static readonly StepProperty<string> StagingProperty = new("Staging");
 
     [Required]
     [Input(DisplayName = "Backup", Description = "The backup's id.")]
@@ -31,9 +31,9 @@ public sealed class StageEtcdRestore : ClusterActivity, IPreviewed
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var backups = scope.Context.GetRequiredService<EtcdBackups>();
-        var id = scope.Context.GetProperty<string>(StagingProperty) ?? scope.Context.Get(Backup) ?? "";
+        var id = scope.Context.Get(StagingProperty) ?? scope.Context.Get(Backup) ?? "";
         var backup = await backups.FindAsync(scope.Cluster, id, scope.CancellationToken);
-        scope.Context.SetProperty(StagingProperty, backup.Id);
+        scope.Context.Set(StagingProperty, backup.Id);
         var revision = long.Parse(scope.Context.Get(Revision) ?? "", CultureInfo.InvariantCulture);
         BackupUses.NoteStaged(scope, backup.Id);
         LastRestore.NoteStaged(scope.Service<ReservationBook>(), scope.Cluster, backup.TakenAt);
@@ -57,7 +57,7 @@ public sealed class StageEtcdRestore : ClusterActivity, IPreviewed
                 await node.DeleteAsync([etcd.SnapshotFile], scope.CancellationToken);
             }
 
-            return null;
+            return Progress.Done;
         });
     }
 

@@ -4,6 +4,7 @@ using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Backups;
 
@@ -137,7 +138,7 @@ internal static class VolumeBackup
             await work();
             return null;
         }
-        catch (Exception fault) when (ClusterFaults.IsOfOneCluster(fault, scope.CancellationToken))
+        catch (Exception fault) when (fault is not NotYetException && ClusterFaults.IsOfOneCluster(fault, scope.CancellationToken))
         {
             return fault is OperationCanceledException ? "The snapshots took too long." : fault.Message;
         }

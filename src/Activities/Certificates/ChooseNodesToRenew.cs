@@ -23,7 +23,8 @@ public sealed class ChooseNodesToRenew : ClusterActivity, IPreviewed
         var built = await NodeSurvey.BuiltAsync(scope);
         var free = built.Where(node => !busy.Contains(node.Name)).ToList();
         var survey = await NodeSurvey.TakeAsync(scope, free);
-        if (survey.LookAgain(scope) is { } waiting)
+        var waiting = survey.LookAgain(scope);
+        if (!waiting.IsDone)
             return waiting;
 
         var chosen = free

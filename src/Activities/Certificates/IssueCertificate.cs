@@ -28,13 +28,15 @@ public sealed class IssueCertificate : ClusterActivity, IPreviewed
     {
         var renewBefore = scope.Context.Get(RenewBefore);
         var named = scope.OptionalNode(Node);
-        var ofNamed = await IssueAsync(scope, named, renewBefore);
+        if (named.Length > 0)
+            return await IssueForNodeAsync(scope, named, renewBefore);
 
-        var current = NodeIn(scope);
-        if (current == named)
-            return ofNamed;
+        var ofAdministrators = IssueForAdministrators(scope, renewBefore);
+        var ofLoop = NodeIn(scope);
+        if (ofLoop.Length == 0)
+            return ofAdministrators;
 
-        return await IssueAsync(scope, current, renewBefore);
+        return await IssueForNodeAsync(scope, ofLoop, renewBefore);
     }
 
     internal override string NodeIn(ClusterScope scope) => scope.NamedOrCurrentNode(Node);
@@ -47,11 +49,21 @@ public sealed class IssueCertificate : ClusterActivity, IPreviewed
         return AttemptAsync(scope);
     }
 
-    /// <summary>Only stores the certificates; a later step writes them to the node. An empty node means the administrators.</summary>
-    internal static async Task<Progress> IssueAsync(ClusterScope scope, string node, TimeSpan renewBefore)
+    internal static Progress IssueForAdministrators(ClusterScope scope, TimeSpan renewBefore) =>
+        Issue(scope, CertificateHolders.People, CertificateProfiles.ForCluster(scope.Plan), renewBefore);
+
+    /// <summary>Only stores the certificates. A later step writes them to the node.</summary>
+    internal static async Task<Progress> IssueForNodeAsync(ClusterScope scope, string name, TimeSpan renewBefore)
     {
-        var holder = node.Length == 0 ? CertificateHolders.People : node;
-        var profiles = await ProfilesAsync(scope, node);
+        var instance = await scope.LaunchedAsync(name);
+        var elasticIp = await scope.ElasticIpAsync();
+        var node = scope.Plan.Node(instance.Name);
+        var profiles = CertificateProfiles.ForNode(scope.Plan, node, instance.SshAddress!, elasticIp, instance.PrivateAddress);
+        return Issue(scope, name, profiles, renewBefore);
+    }
+
+    private static Progress Issue(ClusterScope scope, string holder, IReadOnlyList<CertificateProfile> profiles, TimeSpan renewBefore)
+    {
         var issuer = scope.Secrets.IssuerOf(scope.Cluster);
         var held = scope.Secrets.Certificates(scope.Cluster, holder);
 
@@ -82,17 +94,5 @@ public sealed class IssueCertificate : ClusterActivity, IPreviewed
             var validFor = scope.Service<CertificateFactory>().Left(facts);
             return validFor > renewBefore && facts.Says(profile, issuer.AuthorityOf(profile).Certificate);
         }
-    }
-
-    private static async Task<IReadOnlyList<CertificateProfile>> ProfilesAsync(ClusterScope scope, string name)
-    {
-        if (name.Length == 0)
-            return CertificateProfiles.ForCluster(scope.Plan);
-
-        var launched = await scope.LaunchedAsync(name);
-        var planned = scope.Plan.Node(launched.Name);
-        var address = launched.SshAddress!;
-        var elasticIp = await scope.ElasticIpAsync();
-        return CertificateProfiles.ForNode(scope.Plan, planned, address, elasticIp, launched.PrivateAddress);
     }
 }

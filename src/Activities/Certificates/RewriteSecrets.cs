@@ -41,8 +41,6 @@ public sealed class RewriteSecrets : ClusterActivity, IPreviewed
         while (next.Length > 0);
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
-
     private static Task RewriteAllAsync(KubernetesApi api, List<ApiPath> paths, CancellationToken cancellationToken)
     {
         var options = new ParallelOptions { MaxDegreeOfParallelism = 16, CancellationToken = cancellationToken };

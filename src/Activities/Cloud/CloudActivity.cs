@@ -12,25 +12,23 @@ namespace Masterplan.Activities.Cloud;
 /// </summary>
 public abstract class CloudActivity : ClusterActivity, IOnlyChanges
 {
-    private const string OperationsProperty = "Operations";
+    private static readonly JsonProperty<List<StoredOperation>> OperationsProperty = new("Operations");
 
-    private protected abstract Task<CloudStep> NextAsync(ClusterScope scope);
+    private protected abstract Task<Progress> NextAsync(ClusterScope scope);
 
     protected override Task<Progress> AttemptAsync(ClusterScope scope) => ConvergeAsync(scope, () => NextAsync(scope));
 
-    internal static async Task<Progress> ConvergeAsync(ClusterScope scope, Func<Task<CloudStep>> next)
+    internal static async Task<Progress> ConvergeAsync(ClusterScope scope, Func<Task<Progress>> next)
     {
         var operations = await WaitForEarlierOperationsAsync(scope);
         while (operations.IsDone)
         {
             var step = await next();
-            if (step.IsSettled)
-                return Progress.Done;
-            if (step.Changes.Count == 0)
-                return Progress.NotYet(new Cause.CloudRefuses(), step.Awaited, OperationPolling.Delay(TimeSpan.Zero));
+            if (step.Orders.Count == 0)
+                return step;
 
             var now = scope.Clock.GetUtcNow();
-            var ordered = step.Changes.Select(change => new Order(change.Operation, change.What, now));
+            var ordered = step.Orders.Select(order => new Order(order.Operation, order.What, now));
             operations = WaitFor(scope, [.. ordered]);
         }
 
@@ -39,12 +37,12 @@ public abstract class CloudActivity : ClusterActivity, IOnlyChanges
 
     private static async Task<Progress> WaitForEarlierOperationsAsync(ClusterScope scope)
     {
-        var json = scope.Context.GetProperty<string>(OperationsProperty);
-        if (string.IsNullOrEmpty(json))
+        var earlier = scope.Context.Get(OperationsProperty);
+        if (earlier is null)
             return Progress.Done;
 
         var orders = new List<Order>();
-        foreach (var stored in JsonSerializer.Deserialize<List<StoredOperation>>(json)!)
+        foreach (var stored in earlier)
         {
             try
             {
@@ -80,7 +78,7 @@ public abstract class CloudActivity : ClusterActivity, IOnlyChanges
     private static void Store(ClusterScope scope, List<Order> running)
     {
         var stored = running.ConvertAll(order => new StoredOperation(order.Operation.Id, order.What, order.Since));
-        scope.Context.SetProperty(OperationsProperty, stored.Count == 0 ? "" : JsonSerializer.Serialize(stored));
+        scope.Context.Set(OperationsProperty, stored.Count == 0 ? null : stored);
     }
 
     private static TimeSpan PollingDelay(ClusterScope scope, DateTimeOffset since)
@@ -105,7 +103,7 @@ public abstract class CloudActivity : ClusterActivity, IOnlyChanges
 /// <summary>A <see cref="CloudActivity"/> for one node.</summary>
 public abstract class CloudNodeActivity : NodeActivity, IOnlyChanges
 {
-    private protected abstract Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node);
+    private protected abstract Task<Progress> NextAsync(ClusterScope scope, PlannedNode node);
 
     protected override Task<Progress> AttemptAsync(ClusterScope scope, string name) =>
         CloudActivity.ConvergeAsync(scope, () => NextAsync(scope, scope.Plan.Node(name)));

@@ -1,6 +1,7 @@
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale;
 using Masterplan.Exoscale.BlockStorage;
 
@@ -41,18 +42,18 @@ internal static class ClusterVolumes
         await (teardown with { Items = [.. teardown.Items, .. volumes] }).ConfirmAsync(scope);
     }
 
-    internal static async Task<CloudStep> DetachAsync(ClusterScope scope, IReadOnlyList<Volume> volumes)
+    internal static async Task<Progress> DetachAsync(ClusterScope scope, IReadOnlyList<Volume> volumes)
     {
         try
         {
-            return await CloudStep.ChangeAllAsync(scope, volumes, volume =>
+            return await CloudOrders.ChangeAllAsync(scope, volumes, volume =>
                 scope.Cloud.BlockStorage.DetachAsync(volume.Id, scope.CancellationToken),
                 volume => Change.Of(Verbs.Detach, Subjects.Volume, volume.Name));
         }
         catch (ExoscaleException exception) when (exception.Kind is ExoscaleErrorKind.Conflict or ExoscaleErrorKind.Refused)
         {
             // The cluster's volume driver may do the same.
-            return CloudStep.Waiting($"Volume '{volumes[0].Name}' cannot be detached yet: {exception.Message}");
+            return CloudOrders.Wait($"Volume '{volumes[0].Name}' cannot be detached yet: {exception.Message}");
         }
     }
 

@@ -1,6 +1,7 @@
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Cloud;
 
@@ -12,23 +13,21 @@ public sealed class CreateSecurityGroup : CloudActivity, IPreviewed
         Options = new[] { "master", "worker" })]
     public Input<string> Role { get; set; } = default!;
 
-    private protected override Task<CloudStep> NextAsync(ClusterScope scope)
+    private protected override Task<Progress> NextAsync(ClusterScope scope)
     {
         var group = SecurityGroupLookup.Planned(scope.Plan, scope.Context.Get(Role));
         return AdvanceAsync(scope, group);
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
-
-    internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, PlannedGroup group)
+    internal static async Task<Progress> AdvanceAsync(ClusterScope scope, PlannedGroup group)
     {
         var existing = await SecurityGroupLookup.FindAsync(scope, group.Name);
         if (existing is not null)
-            return CloudStep.Settled;
+            return Progress.Done;
 
         // A security group has no labels, so its description says which cluster owns it.
         var description = Ownership.OfSecurityGroup(scope, group);
-        return await CloudStep.CreateAsync(
+        return await CloudOrders.CreateAsync(
             scope,
             group.Name,
             Change.Of(Verbs.Create, Subjects.SecurityGroup, group.Name),

@@ -1,6 +1,7 @@
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Cloud;
 
@@ -16,40 +17,38 @@ public sealed class CreateVolumeKey : CloudActivity, IPreviewed
     [Input(DisplayName = "Only existing", Description = "Renews an existing key, but creates none.", DefaultValue = false)]
     public Input<bool> OnlyExisting { get; set; } = new(false);
 
-    private protected override async Task<CloudStep> NextAsync(ClusterScope scope) =>
+    private protected override async Task<Progress> NextAsync(ClusterScope scope) =>
         scope.Context.Get(OnlyExisting) && scope.Secrets.FindVolumeKey(scope.Cluster) is null
-            ? CloudStep.Settled
+            ? Progress.Done
             : await AdvanceAsync(scope, scope.Context.Get(MaximumAge));
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
-
-    internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, TimeSpan maximumAge)
+    internal static async Task<Progress> AdvanceAsync(ClusterScope scope, TimeSpan maximumAge)
     {
         if (!scope.Plan.Spec.AddOns.Volumes)
-            return CloudStep.Settled;
-        if (await EnsureRoleAsync(scope) is { IsSettled: false } changing)
+            return Progress.Done;
+        if (await EnsureRoleAsync(scope) is { IsDone: false } changing)
             return changing;
         var role = await scope.FindAsync(ResourceKinds.IamRole, scope.Plan.VolumeKeyName);
         await CreateKeyAsync(scope, Guid.Parse(role!.ResourceId!), maximumAge);
-        return CloudStep.Settled;
+        return Progress.Done;
     }
 
-    private static async Task<CloudStep> EnsureRoleAsync(ClusterScope scope)
+    private static async Task<Progress> EnsureRoleAsync(ClusterScope scope)
     {
         var (name, iam) = (scope.Plan.VolumeKeyName, scope.Cloud.Iam);
         var desired = VolumePolicy.Of(scope.Plan.Spec);
         if (await CloudResources.IamRolesAsync(scope) is not [var listed, ..])
         {
-            return await CloudStep.CreateAsync(scope, name, Change.Of(Verbs.Create, Subjects.IamRole, name),
+            return await CloudOrders.CreateAsync(scope, name, Change.Of(Verbs.Create, Subjects.IamRole, name),
                 () => iam.CreateRoleAsync(new(name, $"Volumes of cluster {scope.Cluster}", desired, Labels.Of(scope)),
                     scope.CancellationToken));
         }
 
         await scope.RecordAsync(ResourceKinds.IamRole, name, listed.Id.ToString());
         if (await iam.FindRoleAsync(listed.Id, scope.CancellationToken) is { Policy: { } policy } && !VolumePolicy.AreSame(policy, desired))
-            return await CloudStep.ChangeAsync(scope, Change.Of(Verbs.Correct, Subjects.IamRole, name),
+            return await CloudOrders.ChangeAsync(scope, Change.Of(Verbs.Correct, Subjects.IamRole, name),
                 () => iam.UpdatePolicyAsync(listed.Id, desired, scope.CancellationToken));
-        return CloudStep.Settled;
+        return Progress.Done;
     }
 
     // Only the response to its creation contains a key's secret. If the response is lost, the key is deleted later as unused.

@@ -3,6 +3,7 @@ using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Nodes.FirstContact;
 using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale;
 using Masterplan.Exoscale.Templates;
 
@@ -12,11 +13,9 @@ namespace Masterplan.Activities.Cloud;
     DisplayName = "Ensure OS template")]
 public sealed class EnsureTemplate : CloudActivity, IPreviewed
 {
-    private protected override Task<CloudStep> NextAsync(ClusterScope scope) => AdvanceAsync(scope);
+    private protected override Task<Progress> NextAsync(ClusterScope scope) => AdvanceAsync(scope);
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
-
-    private static async Task<CloudStep> AdvanceAsync(ClusterScope scope)
+    private static async Task<Progress> AdvanceAsync(ClusterScope scope)
     {
         var listed = await scope.Cloud.Templates.ListAsync(Visibility.Private, cancellationToken: scope.CancellationToken);
         var missing = new List<NewTemplate>();
@@ -46,8 +45,8 @@ public sealed class EnsureTemplate : CloudActivity, IPreviewed
         }
 
         return missing.Count == 0
-            ? CloudStep.Settled
-            : await CloudStep.ChangeAllAsync(
+            ? Progress.Done
+            : await CloudOrders.ChangeAllAsync(
                 scope,
                 missing,
                 template => scope.Cloud.Templates.RegisterAsync(template, scope.CancellationToken),

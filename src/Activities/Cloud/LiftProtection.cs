@@ -23,6 +23,4 @@ public sealed class LiftProtection : ClusterActivity, IPreviewed
 
         return scope.Plan.Spec.Protected || scope.HasChanged ? Progress.Done : Progress.Skipped;
     }
-
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 }

@@ -17,21 +17,19 @@ public sealed class ReconcileSecurityRules : CloudActivity, IPreviewed
         Options = new[] { "master", "worker" })]
     public Input<string> Role { get; set; } = default!;
 
-    private protected override async Task<CloudStep> NextAsync(ClusterScope scope)
+    private protected override async Task<Progress> NextAsync(ClusterScope scope)
     {
         var planned = SecurityGroupLookup.Planned(scope.Plan, scope.Context.Get(Role));
 
         // Without its group, no master is left. The restore within a recovery creates both.
         var restores = (await scope.FootprintAsync()).Does(Duties.RestoreData);
         if (restores && await SecurityGroupLookup.FindAsync(scope, planned.Name) is null)
-            return CloudStep.Settled;
+            return Progress.Done;
 
         return await AdvanceAsync(scope, planned);
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
-
-    internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, PlannedGroup planned)
+    internal static async Task<Progress> AdvanceAsync(ClusterScope scope, PlannedGroup planned)
     {
         var group = await SecurityGroupLookup.FindWithRulesAsync(scope, planned.Name)
             ?? throw new ConfigurationException($"Security group '{planned.Name}'", "", "It does not exist; create it before its rules.");
@@ -40,7 +38,7 @@ public sealed class ReconcileSecurityRules : CloudActivity, IPreviewed
         // The rules that keep outgoing traffic open come first, and go last.
         foreach (var rules in missing.GroupBy(FirewallRules.OpenEgress.Contains).OrderByDescending(rules => rules.Key))
         {
-            if (await SecurityGroupLookup.AddAsync(scope, group, [.. rules]) is { IsSettled: false } adding)
+            if (await SecurityGroupLookup.AddAsync(scope, group, [.. rules]) is { IsDone: false } adding)
                 return adding;
         }
 
@@ -51,12 +49,12 @@ public sealed class ReconcileSecurityRules : CloudActivity, IPreviewed
             surplus = [.. surplus.Where(rule => rule.StartPort != scope.Plan.Spec.Kubernetes.ApiPort)];
         foreach (var rules in surplus.GroupBy(SecurityRules.OpensEgress, rule => (group, rule)).OrderBy(rules => rules.Key))
         {
-            if (await SecurityGroupLookup.RemoveAsync(scope, [.. rules]) is { IsSettled: false } removing)
+            if (await SecurityGroupLookup.RemoveAsync(scope, [.. rules]) is { IsDone: false } removing)
                 return removing;
         }
 
         await PendingChanges.CompleteAsync(scope, planned.Name);
-        return CloudStep.Settled;
+        return Progress.Done;
     }
 }
 
@@ -86,7 +84,7 @@ internal static class SecurityGroupLookup
             : await scope.Cloud.SecurityGroups.GetAsync(listed.Id, scope.CancellationToken);
     }
 
-    public static async Task<CloudStep> AddAsync(ClusterScope scope, SecurityGroup group, IReadOnlyList<PlannedRule> rules)
+    public static async Task<Progress> AddAsync(ClusterScope scope, SecurityGroup group, IReadOnlyList<PlannedRule> rules)
     {
         var sources = new Dictionary<string, SecurityGroupResource>(StringComparer.Ordinal);
         foreach (var name in rules.Select(rule => rule.SourceGroup).OfType<string>().Distinct())
@@ -97,7 +95,7 @@ internal static class SecurityGroupLookup
                     $"It does not exist, and a rule of '{group.Name}' names it; create both groups before their rules.");
         }
 
-        return await CloudStep.ChangeAllAsync(
+        return await CloudOrders.ChangeAllAsync(
             scope,
             rules,
             rule => scope.Cloud.SecurityGroups.AddRuleAsync(group.Id, New(rule), scope.CancellationToken),
@@ -116,8 +114,8 @@ internal static class SecurityGroupLookup
         };
     }
 
-    public static Task<CloudStep> RemoveAsync(
-        ClusterScope scope, IReadOnlyList<(SecurityGroup Group, SecurityGroupRule Rule)> rules) => CloudStep.ChangeAllAsync(
+    public static Task<Progress> RemoveAsync(
+        ClusterScope scope, IReadOnlyList<(SecurityGroup Group, SecurityGroupRule Rule)> rules) => CloudOrders.ChangeAllAsync(
         scope,
         rules,
         found => scope.Cloud.SecurityGroups.DeleteRuleAsync(found.Group.Id, found.Rule.Id, scope.CancellationToken),

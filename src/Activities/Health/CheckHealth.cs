@@ -16,7 +16,7 @@ public sealed class CheckHealth : ClusterActivity, ISucceedsInPreview, IGivesVer
 {
     private const string Healthy = "Healthy";
     private const string Worse = "Worse";
-    private const string WatchProperty = "Watch";
+    private static readonly JsonProperty<WatchState> WatchProperty = new("Watch");
 
     private static readonly TimeSpan ShortestPause = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(5);
@@ -63,9 +63,8 @@ public sealed class CheckHealth : ClusterActivity, ISucceedsInPreview, IGivesVer
     {
         var context = scope.Context;
         var baseline = HealthJson.Parse(context.Get(Baseline), "baseline");
-        var watch = context.GetProperty<string>(WatchProperty) is { } json
-            ? JsonSerializer.Deserialize<WatchState>(json)!
-            : new(scope.Clock.GetUtcNow() + scope.Tempo.ToReal(context.Get(Watch)), Suspicions.None);
+        var watch = context.Get(WatchProperty)
+            ?? new(scope.Clock.GetUtcNow() + scope.Tempo.ToReal(context.Get(Watch)), Suspicions.None);
         if (await JobChecks.RunAsync(scope, $"{watch.Looks}", watch.ForJobs) is not { } jobs)
             return Wait(scope, watch with { ForJobs = watch.ForJobs + JobChecks.Pause }, watch.Waiting, JobChecks.Pause);
 
@@ -100,7 +99,7 @@ public sealed class CheckHealth : ClusterActivity, ISucceedsInPreview, IGivesVer
 
     private static Progress Wait(ClusterScope scope, WatchState watch, string waiting, TimeSpan pause)
     {
-        scope.Context.SetProperty(WatchProperty, JsonSerializer.Serialize(watch with { Waiting = waiting }));
+        scope.Context.Set(WatchProperty, watch with { Waiting = waiting });
         return Progress.NotYet(waiting, pause);
     }
 

@@ -13,8 +13,6 @@ public sealed class DeleteNodeObject : NodeActivity, IPreviewed, IOnlyChanges
         return Progress.Done;
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
-
     private protected override bool CleansUpAfter(ClusterScope scope, string name) =>
         name.StartsWith($"{scope.Cluster}-", StringComparison.Ordinal)
         && scope.Plan.FindNode($"{scope.Cluster}-{name}") is null;

@@ -21,8 +21,6 @@ public sealed class DeleteStrayNodeObjects : ClusterActivity, IPreviewed, IOnlyC
         return Progress.Done;
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
-
     private static bool IsOurs(string cluster, string name) =>
         Enum.GetValues<NodeRole>().Select(role => $"{cluster}-{ClusterPlan.Word(role)}-")
             .Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal) && name[prefix.Length..].All(char.IsAsciiDigit));

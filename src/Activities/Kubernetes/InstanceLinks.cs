@@ -11,21 +11,22 @@ namespace Masterplan.Activities.Kubernetes;
 /// <summary>New nodes register with their provider id and zone. Older ones get them here.</summary>
 internal static class InstanceLinks
 {
-    private const string ReplacedProperty = "Replaced";
-    private const string WaitedProperty = "Waited";
+    private static readonly StepProperty<string> ReplacedProperty = new("Replaced");
+    private static readonly StepProperty<int> WaitedProperty = new("Waited");
 
     /// <summary>More than a kubelet needs to register.</summary>
     private const int RegistrationSeconds = 20;
 
     private static readonly TimeSpan PatienceOfCollection = TimeSpan.FromMinutes(1);
 
-    public static async Task<Progress?> AdvanceAsync(ClusterScope scope, KubernetesApi api, Dictionary<string, V1Node> nodes)
+    public static async Task<Progress> AdvanceAsync(ClusterScope scope, KubernetesApi api, Dictionary<string, V1Node> nodes)
     {
         var providerIds = await ProviderIdsAsync(scope, nodes);
-        if (await ReplaceAsync(scope, api, nodes, providerIds) is { } waiting)
+        var waiting = await ReplaceAsync(scope, api, nodes, providerIds);
+        if (!waiting.IsDone)
             return waiting;
         await LinkAsync(scope, api, nodes, providerIds);
-        return null;
+        return Progress.Done;
     }
 
     /// <summary>Takes the nodes that must register again out of the dictionary.</summary>
@@ -58,14 +59,14 @@ internal static class InstanceLinks
     }
 
     // A provider id never changes, so a node with a new instance must register again. Its name is stored first, to survive an interruption.
-    private static async Task<Progress?> ReplaceAsync(ClusterScope scope, KubernetesApi api, Dictionary<string, V1Node> nodes,
+    private static async Task<Progress> ReplaceAsync(ClusterScope scope, KubernetesApi api, Dictionary<string, V1Node> nodes,
         Dictionary<string, string> providerIds)
     {
         var stale = Stale(nodes, providerIds);
-        var replaced = (scope.Context.GetProperty<string>(ReplacedProperty) ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        var replaced = (scope.Context.Get(ReplacedProperty) ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries);
         if (stale.Except(replaced).Any())
         {
-            scope.Context.SetProperty(ReplacedProperty, string.Join(' ', replaced.Union(stale)));
+            scope.Context.Set(ReplacedProperty, string.Join(' ', replaced.Union(stale)));
             return Progress.NotYet($"{string.Join(", ", stale)} must register again with the new instance", TimeSpan.Zero);
         }
 
@@ -77,27 +78,28 @@ internal static class InstanceLinks
 
         // A kubelet registers only when it starts.
         var missing = replaced.Where(name => !nodes.ContainsKey(name)).ToList();
-        if (await WaitForCsiNodesAsync(scope, api, missing) is { } collecting)
+        var collecting = await WaitForCsiNodesAsync(scope, api, missing);
+        if (!collecting.IsDone)
             return collecting;
 
-        var waited = stale.Count > 0 ? 0 : scope.Context.GetProperty<int>(WaitedProperty);
+        var waited = stale.Count > 0 ? 0 : scope.Context.Get(WaitedProperty);
         foreach (var name in waited % RegistrationSeconds == 0 ? missing : [])
         {
             await using var node = await scope.OpenAsync(name);
             await scope.RestartAsync(node, [NodeUnits.Kubelet]);
         }
 
-        scope.Context.SetProperty(WaitedProperty, missing.Count > 0 ? waited + 1 : 0);
+        scope.Context.Set(WaitedProperty, missing.Count > 0 ? waited + 1 : 0);
         if (missing.Count > 0)
             return Progress.NotYet($"{string.Join(", ", missing)} registers again with the new instance", TimeSpan.FromSeconds(1));
         return replaced.FirstOrDefault(name => !nodes[name].IsReady()) is { } starting
-            ? Progress.NotReady(starting, $"Node '{starting}' is starting: {nodes[starting].WhyNotReady()}") : null;
+            ? Progress.NotReady(starting, $"Node '{starting}' is starting: {nodes[starting].WhyNotReady()}") : Progress.Done;
     }
 
     private static StepTimer SinceDeletion(ClusterScope scope) => new(scope.Context, "CsiNodeSince");
 
     /// <summary>A kubelet that still finds the old CSINode ends up without one (kubernetes/kubernetes#143771).</summary>
-    private static async Task<Progress?> WaitForCsiNodesAsync(ClusterScope scope, KubernetesApi api, List<string> deleted)
+    private static async Task<Progress> WaitForCsiNodesAsync(ClusterScope scope, KubernetesApi api, List<string> deleted)
     {
         foreach (var name in deleted)
         {
@@ -106,7 +108,7 @@ internal static class InstanceLinks
                 return Progress.NotYet($"The old CSINode of '{name}' is being deleted");
         }
 
-        return null;
+        return Progress.Done;
     }
 
     private static JsonObject Missing(V1Node node, IReadOnlyDictionary<string, string> labels, string providerId)

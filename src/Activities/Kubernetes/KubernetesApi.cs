@@ -16,6 +16,9 @@ internal sealed partial class KubernetesApi(string server, HttpClient http) : ID
 
     public string Server { get; } = server;
 
+    /// <summary>For plans. It shares the connections.</summary>
+    public KubernetesApi ReadOnly { get => field ?? this; init; }
+
     /// <summary>For the message of a search that has found no ready API server.</summary>
     internal Readiness? LastReadiness { get; private set; }
 

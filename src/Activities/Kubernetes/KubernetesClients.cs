@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using System.Web;
 using k8s.Models;
 using Masterplan.Activities.Certificates.Keys;
 using Masterplan.Activities.Clusters.Records;
@@ -55,10 +56,23 @@ internal sealed class KubernetesClients(ClusterSecrets secrets, Tempo? tempo = n
         };
         var sockets = Surroundings.Current.Transport(handler);
         var connection = new EmptyNameGuard(new BusyServerRetry(sockets, Surroundings.Current.Clock, tempo ?? new()));
-        var http = AnswerDeadline.Client("The API server", connection, Surroundings.Current.Clock);
-        http.BaseAddress = new(server);
-        return new(server, http);
+        return new(server, ClientOf(connection))
+        {
+            ReadOnly = new(server, ClientOf(new ReadOnlyRequests(connection) { IsHarmless = IsDryRun })),
+        };
+
+        HttpClient ClientOf(HttpMessageHandler chain)
+        {
+            var http = AnswerDeadline.Client("The API server", chain, Surroundings.Current.Clock);
+            http.BaseAddress = new(server);
+            return http;
+        }
     }
+
+    /// <summary>A review is answered, and not stored.</summary>
+    private static bool IsDryRun(Uri address) =>
+        HttpUtility.ParseQueryString(address.Query)["dryRun"] == "All"
+        || address.AbsolutePath.Split('/') is ["", "apis", "authorization.k8s.io" or "authentication.k8s.io", ..];
 
     private static bool Trusts(X509Certificate2Collection authorities, X509Certificate? presented, SslPolicyErrors errors) =>
         presented is not null && !errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
@@ -104,9 +118,11 @@ internal interface IKubernetesClients
 
 internal static class ClusterScopeExtensions
 {
-    public static async Task<KubernetesApi> ApiServerAsync(this ClusterScope scope, string master) =>
-        scope.Service<IKubernetesClients>()
-            .At(scope.Cluster, (await scope.InstanceAsync(master)).SshAddress!, scope.Plan.Spec.Kubernetes.ApiPort);
+    public static async Task<KubernetesApi> ApiServerAsync(this ClusterScope scope, string master)
+    {
+        var address = (await scope.InstanceAsync(master)).SshAddress!;
+        return scope.ClientOf(scope.Service<IKubernetesClients>().At(scope.Cluster, address, scope.Plan.Spec.Kubernetes.ApiPort));
+    }
 
     /// <summary>Done if the master's API server is ready.</summary>
     internal static async Task<Progress> WaitForApiServerAsync(this ClusterScope scope, string master)
@@ -142,7 +158,7 @@ internal static class ClusterScopeExtensions
         var api = await scope.Service<IKubernetesClients>().FindReadyAsync(scope.Plan, existing, scope.CancellationToken);
         if (api is null)
             scope.Preview?.Unreached.TryAdd(Preview.Api, NoneIsReady(scope));
-        return api;
+        return api is null ? null : scope.ClientOf(api);
     }
 
     public static async Task<KubernetesApi> AnyApiServerAsync(this ClusterScope scope)
@@ -156,6 +172,8 @@ internal static class ClusterScopeExtensions
             message += $" The last error: {error}.";
         throw new KubernetesException(message, isTransient: true) { Cause = new Cause.ApiUnavailable() };
     }
+
+    private static KubernetesApi ClientOf(this ClusterScope scope, KubernetesApi api) => scope.Preview is null ? api : api.ReadOnly;
 
     internal static string NoneIsReady(this ClusterScope scope) =>
         $"None of the {scope.Plan.Masters.Count} API servers of cluster '{scope.Cluster}' is ready.";

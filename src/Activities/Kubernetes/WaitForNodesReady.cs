@@ -12,7 +12,7 @@ namespace Masterplan.Activities.Kubernetes;
     DisplayName = "Wait for nodes ready")]
 public sealed class WaitForNodesReady : ClusterActivity, IUnplanned
 {
-    private const string NeedsAllProperty = "NeedsAll";
+    private static readonly StepProperty<bool> NeedsAllProperty = new("NeedsAll");
 
     [Input(DisplayName = "Nodes", Description = "The nodes' names; empty waits for all that the plan has.")]
     public Input<List<string>> Nodes { get; set; } = new(new List<string>());
@@ -36,13 +36,13 @@ public sealed class WaitForNodesReady : ClusterActivity, IUnplanned
     /// <summary>A rollback or a repair has seen its own node Ready. The others may be the ones that it is to bring back.</summary>
     private static async Task<bool> GoesNodeByNodeAsync(ClusterScope scope)
     {
-        if (scope.Context.GetProperty<bool>(NeedsAllProperty))
+        if (scope.Context.Get(NeedsAllProperty))
             return false;
         if (await scope.FootprintAsync() is { IsRecovery: true, Reach: Reach.Disruptive })
             return true;
 
         // The footprint never changes, and reading it loads every active run.
-        scope.Context.SetProperty(NeedsAllProperty, true);
+        scope.Context.Set(NeedsAllProperty, true);
         return false;
     }
 

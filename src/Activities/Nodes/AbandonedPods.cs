@@ -53,16 +53,17 @@ internal static class AbandonedPods
     private static StepTimer SinceRemoval(ClusterScope scope, INode node) => new(scope.Context, $"ManifestsRemovedSince {node.Name}");
 
     /// <summary>A step may ask for several nodes at once.</summary>
-    private static bool IsOverdue(ClusterScope scope, string property)
+    private static bool IsOverdue(ClusterScope scope, string name)
     {
+        var property = new StepProperty<string>(name);
         var now = scope.Clock.GetUtcNow();
         lock (Gate)
         {
-            var isKnown = DateTimeOffset.TryParse(scope.Context.GetProperty<string>(property), CultureInfo.InvariantCulture, out var since);
+            var isKnown = DateTimeOffset.TryParse(scope.Context.Get(property), CultureInfo.InvariantCulture, out var since);
             if (isKnown && now - since < scope.Tempo.ToReal(Patience))
                 return false;
 
-            scope.Context.SetProperty(property, $"{now:O}");
+            scope.Context.Set(property, $"{now:O}");
             return isKnown;
         }
     }

@@ -158,7 +158,7 @@ internal static class ClusterScopeExtensions
 
     /// <summary>Acts on nodes side by side, and on all of them even if some fail. Waits for those that are not done.</summary>
     public static async Task<Progress> OnEachAsync(
-        this ClusterScope scope, IEnumerable<PlannedNode> nodes, Func<INode, Task<Progress?>> act)
+        this ClusterScope scope, IEnumerable<PlannedNode> nodes, Func<INode, Task<Progress>> act)
     {
         using var turns = new SemaphoreSlim(16);
         var results = await Task.WhenAll(nodes.Select(async planned =>
@@ -174,7 +174,7 @@ internal static class ClusterScopeExtensions
                 turns.Release();
             }
         }));
-        return results.FirstOrDefault(waiting => waiting is not null) ?? Progress.Done;
+        return results.FirstOrDefault(result => !result.IsDone) ?? Progress.Done;
     }
 
     public static async Task<KubernetesVersion> VersionAsync(this ClusterScope scope, string node) =>

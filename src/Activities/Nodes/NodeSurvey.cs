@@ -10,7 +10,7 @@ namespace Masterplan.Activities.Nodes;
 /// <summary>Nodes that are away, each with the reason, and nodes that wait for a reboot.</summary>
 internal sealed record NodeSurvey(IReadOnlyDictionary<string, string> Away, IReadOnlyCollection<string> NeedReboot)
 {
-    private const string LooksProperty = "Looks";
+    private static readonly JsonProperty<int?> LooksProperty = new("Looks");
     private const int Looks = 3;
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
 
@@ -50,15 +50,14 @@ internal sealed record NodeSurvey(IReadOnlyDictionary<string, string> Away, IRea
         return new(away, needReboot);
     }
 
-    /// <summary>Null if no node is away, or if the step has looked often enough.</summary>
-    public Progress? LookAgain(ClusterScope scope)
+    /// <summary>Done if no node is away, or if the step has looked often enough.</summary>
+    public Progress LookAgain(ClusterScope scope)
     {
-        var stored = scope.Context.GetProperty<string>(LooksProperty) ?? "1";
-        var looks = int.Parse(stored, CultureInfo.InvariantCulture);
+        var looks = scope.Context.Get(LooksProperty) ?? 1;
         if (Away.Count == 0 || looks >= Looks || scope.Preview is not null)
-            return null;
+            return Progress.Done;
 
-        scope.Context.SetProperty(LooksProperty, $"{looks + 1}");
+        scope.Context.Set(LooksProperty, looks + 1);
         var names = string.Join(", ", Away.Keys.Order(StringComparer.Ordinal));
         return Progress.NotYet($"Nodes that are away: {names}", Pause);
     }

@@ -29,6 +29,6 @@ internal static class RestartedKubelets
         scope.OnEachAsync(names.Select(scope.Plan.Node), async node =>
         {
             var state = await node.RunAsync(new("systemctl", "is-active", NodeUnits.Kubelet), scope.CancellationToken);
-            return state.Succeeded ? null : Progress.NotReady(node.Name, $"The kubelet of '{node.Name}' is starting");
+            return state.Succeeded ? Progress.Done : Progress.NotReady(node.Name, $"The kubelet of '{node.Name}' is starting");
         });
 }

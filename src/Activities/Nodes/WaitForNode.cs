@@ -17,7 +17,7 @@ namespace Masterplan.Activities.Nodes;
 public sealed class WaitForNode : NodeActivity, IPreviewed, IGivesVerdict
 {
     private const string Silent = "Silent";
-    private const string TriedProperty = "ProgramsTried";
+    private static readonly StepProperty<bool> TriedProperty = new("ProgramsTried");
 
     [Input(DisplayName = "Try programs", DefaultValue = false,
         Description = "Tries the programs that Masterplan needs. In a new cluster, the step fails if a vital one does not work.")]
@@ -110,10 +110,10 @@ public sealed class WaitForNode : NodeActivity, IPreviewed, IGivesVerdict
     private async Task<Progress> CheckAsync(ClusterScope scope, INode node, string state)
     {
         // A missing program may be the reason why the binaries are not unpacked.
-        if (scope.Context.Get(TryPrograms) && !scope.Context.GetProperty<bool>(TriedProperty))
+        if (scope.Context.Get(TryPrograms) && !scope.Context.Get(TriedProperty))
         {
             await ImagePrograms.TryAsync(scope, node);
-            scope.Context.SetProperty(TriedProperty, true);
+            scope.Context.Set(TriedProperty, true);
         }
 
         var binaries = await WaitForBinariesAsync(scope, node, state);

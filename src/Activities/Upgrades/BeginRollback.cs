@@ -32,7 +32,8 @@ public sealed class BeginRollback : ClusterActivity, IPreviewed
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         await UpgradeJournal.CancelSoakAsync(scope);
-        if (await scope.SupersedeAsync() is { } cancelling)
+        var cancelling = await scope.SupersedeAsync();
+        if (!cancelling.IsDone)
             return cancelling;
         await BeginAsync(scope);
         return Progress.Done;
@@ -90,7 +91,7 @@ public sealed class BeginRollback : ClusterActivity, IPreviewed
             var version = await scope.VersionAsync(node.Name);
             if (version != target || manifests.Exists(manifest => found.GetValueOrDefault(manifest.Path) != manifest.Fact))
                 due[node.Name] = version;
-            return null;
+            return Progress.Done;
         });
         return due;
     }

@@ -42,6 +42,4 @@ public sealed class BeginSoak : ClusterActivity, IPreviewed
         scope.Context.Set(Baseline, record.Baseline);
         return Progress.Done;
     }
-
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 }

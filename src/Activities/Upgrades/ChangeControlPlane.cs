@@ -43,7 +43,8 @@ public sealed class ChangeControlPlane : ClusterActivity, IPreviewed, IOnlyChang
         if (holding.Owner != scope.Run)
             return holding.Wait();
 
-        if (await new MasterChange(scope, next).WaitForDrainedAsync() is { } drained)
+        var drained = await new MasterChange(scope, next).WaitForDrainedAsync();
+        if (!drained.IsDone)
             return drained;
 
         if (programs.Contains(StaticPods.ApiServer))

@@ -20,14 +20,16 @@ public sealed class EndSoak : ClusterActivity, IUnplanned
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var request = new Request.Disrupt(scope.Run) { ApprovedAt = await ApprovedAtAsync(scope) };
-        if (await ObstacleAsync(scope, request) is { } before)
+        var before = await ObstacleAsync(scope, request);
+        if (!before.IsDone)
             return before;
         if (scope.FindUpgrade() is not { Phase: UpgradePhase.Soaking } record || (record.WaitingRun ?? scope.Run) != scope.Run)
             throw new ConfigurationException($"The soak of cluster '{scope.Cluster}'", "", "Another run has ended it. Cancel this one.");
 
         // A run may start until the record is saved, so the step looks again.
         scope.Save(record with { WaitingRun = null });
-        if (await ObstacleAsync(scope, request) is not { } after)
+        var after = await ObstacleAsync(scope, request);
+        if (after.IsDone)
             return Progress.Done;
         scope.Save(scope.FindUpgrade()! with { WaitingRun = scope.Run });
         return after;
@@ -45,7 +47,7 @@ public sealed class EndSoak : ClusterActivity, IUnplanned
             + $"To complete it all the same, repeat `masterplan upgrade {scope.Cluster}` without --soak.");
     }
 
-    private static async Task<Progress?> ObstacleAsync(ClusterScope scope, Request request)
+    private static async Task<Progress> ObstacleAsync(ClusterScope scope, Request request)
     {
         if (!scope.Service<IClusterRuns>().IsAttended(scope.Run))
             return Progress.UntilCommand(
@@ -53,7 +55,7 @@ public sealed class EndSoak : ClusterActivity, IUnplanned
                 + "`masterplan serve` completes the upgrade, and so does the command that started it");
         return await scope.AskAsync(request) switch
         {
-            { IsYes: true } => null,
+            { IsYes: true } => Progress.Done,
             { Obstacle: { } other } => Progress.NotYet($"The soak is over, and run '{other.Id}' of '{other.Workflow}' is in the way"),
             _ => Progress.NotYet("The soak is over, and the upgrade waits for the end of the freeze", scope.Tempo.ToCloud(FreezePause)),
         };

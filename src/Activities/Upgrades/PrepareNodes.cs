@@ -20,8 +20,6 @@ public sealed class PrepareNodes : ClusterActivity, IPreviewed
     protected override Task<Progress> AttemptAsync(ClusterScope scope) =>
         PrepareAsync(scope, scope.Plan.AllNodes, $"{VersionInput.Read(scope, TargetVersion)}");
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
-
     internal static async Task<Progress> PrepareAsync(
         ClusterScope scope, IEnumerable<PlannedNode> nodes, string targetVersion)
     {
@@ -32,7 +30,7 @@ public sealed class PrepareNodes : ClusterActivity, IPreviewed
         return await scope.OnEachAsync(nodes, async node =>
         {
             await DownloadAsync(scope, node, version);
-            return null;
+            return Progress.Done;
         });
     }
 

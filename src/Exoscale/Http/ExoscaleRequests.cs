@@ -16,6 +16,7 @@ internal sealed class ExoscaleRequests : IDisposable
     private readonly RestClient _client;
     private readonly Action<ExoscaleCall>? _observer;
     private readonly ConcurrentDictionary<string, SharedRead> _reads = new(StringComparer.Ordinal);
+    private readonly Func<string, Exception>? _refusal;
 
     internal ExoscaleRequests(ExoscaleOptions options, TimeProvider clock, HttpMessageHandler connection)
     {
@@ -29,6 +30,10 @@ internal sealed class ExoscaleRequests : IDisposable
             o.UserAgent = "masterplan";
         }, serializers => serializers.UseSerializer(() => Json));
     }
+
+    /// <summary>Shares the connections of the other, but refuses each change.</summary>
+    internal ExoscaleRequests(ExoscaleRequests other, Func<string, Exception> refusal) =>
+        (_client, _observer, _reads, _refusal) = (other._client, other._observer, other._reads, refusal);
 
     public void Dispose() => _client.Dispose();
 
@@ -95,6 +100,9 @@ internal sealed class ExoscaleRequests : IDisposable
 
     private Task<T> ChangeAsync<T>(string path, Method method, object? body, CancellationToken cancellationToken)
     {
+        if (_refusal is not null)
+            throw _refusal($"{method.ToString().ToUpperInvariant()} {path}");
+
         var request = new RestRequest(path, method);
         if (body is not null)
             request.AddJsonBody(body);

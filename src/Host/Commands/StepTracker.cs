@@ -69,11 +69,11 @@ internal sealed class StepTracker(Func<string, string> nodeOf, string run, TimeP
             if (!_steps.TryGetValue(key, out var step))
                 _steps[key] = step = new()
                 {
-                    Node = Read(happened, Turn.NodeKey) ?? nodeOf(happened.InstanceId),
+                    Node = Read(happened, Turn.NodeKey.Name) ?? nodeOf(happened.InstanceId),
                     Step = happened.DisplayName ?? happened.ActivityId ?? "",
                     StartedAt = happened.Timestamp,
                 };
-            if (Read(happened, Turn.NodeKey) is null && Read(happened, Turn.ClusterKey) is { } cluster)
+            if (Read(happened, Turn.NodeKey.Name) is null && Read(happened, Turn.ClusterKey.Name) is { } cluster)
                 step.Node = RunStep.PlaceOf(cluster, nodeOf(happened.InstanceId));
             return Apply(step, happened) ? step : null;
         }

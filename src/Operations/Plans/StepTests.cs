@@ -81,14 +81,14 @@ internal sealed class StepTests(
         var variables = test.Variables.ToDictionary();
         var properties = new Dictionary<string, object?>();
         if (cluster.Length > 0 && (IsIn<ForEachCluster>(step) || IsIn<ForEachNode>(step)))
-            properties[Turn.ClusterKey] = cluster;
+            properties[Turn.ClusterKey.Name] = cluster;
         if (IsIn<ForEachCluster>(step))
             variables["CurrentCluster"] = cluster;
         if (IsIn<ForEachNode>(step) && cluster.Length > 0)
         {
             var plan = await registry.PlanAsync(cluster, token);
             var node = test.Input.GetValueOrDefault(NodeInput) ?? plan.Workers.Concat(plan.Masters).First().Name;
-            (variables["CurrentNode"], properties[Turn.NodeKey]) = (node, node);
+            (variables["CurrentNode"], properties[Turn.NodeKey.Name]) = (node, node);
         }
 
         return test with { Variables = variables, Properties = properties };

@@ -155,7 +155,7 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
         var isUnderWay = execution.Status == ActivityStatus.Running;
         return new RunStep
         {
-            Node = Text(journal, Turn.NodeKey) ?? RunStep.PlaceOf(Text(journal, Turn.ClusterKey), node),
+            Node = Text(journal, Turn.NodeKey.Name) ?? RunStep.PlaceOf(Text(journal, Turn.ClusterKey.Name), node),
             Name = execution.DisplayName,
             Status = execution.Status.ToString().ToLowerInvariant(),
             StartedAt = execution.StartedAt,

@@ -30,5 +30,6 @@ internal sealed class InternalErrors(RequestDelegate next, ILogger<InternalError
     private static bool IsBug(Exception exception) =>
         ExitCodes.Of(exception) == ExitCodes.Unexpected
         && exception is not ObjectDisposedException
+        && exception is not NotYetException
         && !Transience.IsTransient(exception);
 }

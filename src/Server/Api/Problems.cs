@@ -57,7 +57,7 @@ internal static class Problems
             StatusCodes.Status404NotFound,
         ForbiddenException => StatusCodes.Status403Forbidden,
         RunStateException or DefinitionInUseException => StatusCodes.Status409Conflict,
-        StoreException or MasterplanException => StatusCodes.Status503ServiceUnavailable,
+        StoreException or MasterplanException or NotYetException => StatusCodes.Status503ServiceUnavailable,
         _ when PostgresAccess.IsOutage(exception) => null,
         _ => ExitCodes.Of(exception) == ExitCodes.Store ? StatusCodes.Status500InternalServerError : null,
     };

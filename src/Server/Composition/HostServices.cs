@@ -103,7 +103,7 @@ internal static class HostServices
             PostgresConnection = settings.Postgres,
             IsExclusive = !settings.IsShared,
             FaultOnIncident = true,
-            InheritedInput = ClusterScope.InheritedInput,
+            InheritedInput = CallingRun.InheritedInput,
             CurrentStarter = () => Caller.Current?.ToJson(),
             Frames = SafeguardRules.FramesOf,
             NamingInput = "Node",

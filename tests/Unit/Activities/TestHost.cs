@@ -155,7 +155,7 @@ internal sealed class TestHost : IAsyncDisposable
         .AddSingleton<ISecretStore, MemorySecrets>()
         .AddSingleton<CertificateFactory>()
         .AddSingleton<IClusterRuns>(Runs)
-        .AddWorkflowRuntime(new RuntimeOptions { DatabasePath = Path.Combine(folder.FullName, "masterplan.db"), MaxConcurrency = 4, Frames = SafeguardRules.FramesOf, InheritedInput = ClusterScope.InheritedInput })
+        .AddWorkflowRuntime(new RuntimeOptions { DatabasePath = Path.Combine(folder.FullName, "masterplan.db"), MaxConcurrency = 4, Frames = SafeguardRules.FramesOf, InheritedInput = CallingRun.InheritedInput })
         .AddTables<ClusterDatabase>()
         .AddActivities(typeof(LaunchCoreOsNode).Assembly)
         .AddActivities(typeof(TestHost).Assembly)

@@ -48,7 +48,7 @@ public abstract class DrillActivity : ClusterActivity, IGivesVerdict
 
     private async Task<DrillReport> ReportOfRunAsync(ActivityExecutionContext context, CancellationToken cancellationToken)
     {
-        var run = ClusterScope.RunOf(context);
+        var run = CallingRun.Of(context);
         var last = await context.GetRequiredService<DrillReports>().FindAsync(ClusterOf(context), Kind, cancellationToken);
         var now = context.GetRequiredService<TimeProvider>().GetUtcNow();
         // Each drill is complete in itself, and one workflow may hold several.

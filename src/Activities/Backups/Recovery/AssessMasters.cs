@@ -18,6 +18,4 @@ public sealed class AssessMasters : ClusterActivity, IPreviewed
             scope.Preview?.Warnings.Enqueue("No master is lost, so there is nothing to recover.");
         return Progress.Done;
     }
-
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 }

@@ -5,6 +5,7 @@ using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Repair;
 using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale.Instances;
 
 namespace Masterplan.Activities.Backups.Recovery;
@@ -14,54 +15,54 @@ namespace Masterplan.Activities.Backups.Recovery;
     DisplayName = "Boot lost master")]
 public sealed class BootLostMaster : CloudNodeActivity, IPreviewed
 {
-    private const string HasBootedProperty = "HasBooted";
+    private static readonly StepProperty<bool> HasBootedProperty = new("HasBooted");
 
-    private protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node)
+    private protected override async Task<Progress> NextAsync(ClusterScope scope, PlannedNode node)
     {
         var attempt = (await scope.RepairsAsync()).Master.Own(scope, node.Name);
         if (attempt is { BootEnds: null })
             return await BootAsync(scope, node);
 
         // The check of repairs forgets the attempt once it sees the master Ready.
-        if (attempt is null && !scope.Context.GetProperty<bool>(HasBootedProperty))
-            return CloudStep.Settled;
+        if (attempt is null && !scope.Context.Get(HasBootedProperty))
+            return Progress.Done;
 
         var snapshot = await new ClusterObserver(scope).TakeAsync(SnapshotParts.Nodes);
         if (snapshot.IsReady(node.Name))
             await MasterRepair.AnnounceAsync(scope, $"Master '{node.Name}' is back in service", "Its machine was started or rebooted.");
         else if (snapshot.At < attempt?.BootEnds)
-            return CloudStep.Waiting($"Master '{node.Name}' is not Ready yet");
+            return CloudOrders.Wait($"Master '{node.Name}' is not Ready yet");
 
-        return CloudStep.Settled;
+        return Progress.Done;
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) =>
         scope.DescribeAsync($"If the run has chosen '{NodeOf(scope)}' for a repair, its machine is started or rebooted.");
 
-    private static async Task<CloudStep> BootAsync(ClusterScope scope, PlannedNode node)
+    private static async Task<Progress> BootAsync(ClusterScope scope, PlannedNode node)
     {
         if (await new DamageSurvey(scope).FindInstanceAsync(node.Name) is not { State: not InstanceState.Error } instance)
-            return CloudStep.Settled;
+            return Progress.Done;
 
         // An interrupted attempt has probably ordered the boot that is under way.
         if (instance.State.IsBooting())
         {
             await NoteBootAsync(scope);
-            return CloudStep.Waiting($"Master '{node.Name}' is not Ready yet");
+            return CloudOrders.Wait($"Master '{node.Name}' is not Ready yet");
         }
 
         if (instance.State is not (InstanceState.Stopped or InstanceState.Running))
-            return CloudStep.Waiting($"Instance '{node.Name}' is neither running nor stopped");
+            return CloudOrders.Wait($"Instance '{node.Name}' is neither running nor stopped");
 
         var isStopped = instance.State == InstanceState.Stopped;
         if (!isStopped && MasterRepairPolicy.ObstacleToReboot(await MasterRepair.LookAsync(scope), node.Name) is not null)
-            return CloudStep.Settled;
+            return Progress.Done;
 
         var step = isStopped
             ? await InstanceLaunch.StartAsync(scope, node, instance.Id)
-            : await CloudStep.ChangeAsync(scope, Change.Of(Verbs.Reboot, Subjects.Instance, node.Name),
+            : await CloudOrders.ChangeAsync(scope, Change.Of(Verbs.Reboot, Subjects.Instance, node.Name),
                 () => scope.Cloud.Instances.RebootAsync(instance.Id, scope.CancellationToken));
-        if (step.Changes.Count > 0)
+        if (step.Orders.Count > 0)
             await NoteBootAsync(scope);
         return step;
     }
@@ -70,6 +71,6 @@ public sealed class BootLostMaster : CloudNodeActivity, IPreviewed
     {
         var end = scope.Clock.GetUtcNow() + scope.Tempo.ToReal(ReviveMasters.Patience);
         await scope.NoteMasterAsync(attempt => attempt with { BootEnds = end });
-        scope.Context.SetProperty(HasBootedProperty, true);
+        scope.Context.Set(HasBootedProperty, true);
     }
 }

@@ -3,6 +3,7 @@ using Masterplan.Activities.Cloud.Provisioning;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health.Repair;
 using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale.Instances;
 
 namespace Masterplan.Activities.Backups.Recovery;
@@ -16,17 +17,17 @@ public sealed class DeleteLostMaster : CloudNodeActivity, IPreviewed
     [Output(DisplayName = "Replace", Description = "Whether the machine is gone, and may get a successor.")]
     public Output<bool> Replace { get; set; } = default!;
 
-    private protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node)
+    private protected override async Task<Progress> NextAsync(ClusterScope scope, PlannedNode node)
     {
         var record = await scope.RepairsAsync();
         var instance = await CloudResources.InstancesAsync(scope, node.Name) is [var first, ..] ? first : null;
         if (instance is { IsLeaving: true })
-            return CloudStep.Waiting($"Instance '{node.Name}' is being deleted");
+            return CloudOrders.Wait($"Instance '{node.Name}' is being deleted");
 
         var isDeleted = instance is null && record.ReplacedMaster.Own(scope, node.Name) is not null;
         var mayReplace = isDeleted || await DecideAsync(scope, node, record, instance);
         scope.Context.Set(Replace, mayReplace && instance is null);
-        return mayReplace && instance is not null ? await DeleteInstance.AdvanceAsync(scope, instance) : CloudStep.Settled;
+        return mayReplace && instance is not null ? await DeleteInstance.AdvanceAsync(scope, instance) : Progress.Done;
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) =>

@@ -2,6 +2,7 @@ using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Cloud.Provisioning;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale.Instances;
 
 namespace Masterplan.Activities.Backups.Recovery;
@@ -10,13 +11,11 @@ namespace Masterplan.Activities.Backups.Recovery;
 [Needs(Need.Master)]
 public sealed class FenceMaster : CloudNodeActivity, IPreviewed, IDisruptsNode
 {
-    private protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node) =>
+    private protected override async Task<Progress> NextAsync(ClusterScope scope, PlannedNode node) =>
         await new DamageSurvey(scope).FindInstanceAsync(node.Name) switch
         {
-            null or { State: InstanceState.Stopped or InstanceState.Error } => CloudStep.Settled,
+            null or { State: InstanceState.Stopped or InstanceState.Error } => Progress.Done,
             { State: InstanceState.Running } instance => await DeleteInstance.StopAsync(scope, instance),
-            _ => CloudStep.Waiting($"Instance '{node.Name}' is neither running nor stopped"),
+            _ => CloudOrders.Wait($"Instance '{node.Name}' is neither running nor stopped"),
         };
-
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope, NodeOf(scope));
 }

@@ -2,6 +2,7 @@ using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Cloud.Provisioning;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale.Instances;
 
 namespace Masterplan.Activities.Backups.Recovery;
@@ -13,7 +14,7 @@ public sealed class ReviveMasters : CloudActivity, IPreviewed
 {
     internal static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
-    private const string SinceProperty = "Since";
+    private static readonly StepProperty<string> SinceProperty = new("Since");
 
     [Output(DisplayName = "Lost", Description = "The masters that need a new machine, or have one that has not joined.")]
     public Output<ICollection<string>> Lost { get; set; } = default!;
@@ -27,22 +28,22 @@ public sealed class ReviveMasters : CloudActivity, IPreviewed
     [Output(DisplayName = "Needs restore", Description = "Whether etcd has lost its quorum for good.")]
     public Output<bool> NeedsRestore { get; set; } = default!;
 
-    private protected override async Task<CloudStep> NextAsync(ClusterScope scope)
+    private protected override async Task<Progress> NextAsync(ClusterScope scope)
     {
         var survey = new DamageSurvey(scope);
         var damage = await survey.TakeAsync();
         var away = damage.With(MasterState.Stopped, MasterState.Silent);
         foreach (var master in await survey.HasWitnessAsync(damage) ? away : damage.With(MasterState.Stopped))
         {
-            if (await PowerAsync(scope, survey, master) is { IsSettled: false } powering)
+            if (await PowerAsync(scope, survey, master) is { IsDone: false } powering)
                 return powering;
         }
 
         var mayElect = damage is { HasMajority: true, HasQuorum: false, IsHalfRestored: false };
         if (scope.Preview is null && (away.Count > 0 || mayElect) && IsPatient(scope))
-            return CloudStep.Waiting(away is [var first, ..] ? $"Master '{first}' does not answer yet" : "etcd has no quorum yet");
+            return CloudOrders.Wait(away is [var first, ..] ? $"Master '{first}' does not answer yet" : "etcd has no quorum yet");
         if (scope.Preview is null && damage.With(MasterState.Stopped) is [var starting, ..])
-            return CloudStep.Waiting($"Master '{starting}' is starting");
+            return CloudOrders.Wait($"Master '{starting}' is starting");
 
         await survey.RequireWitnessAsync(damage);
         foreach (var stopped in damage.With(MasterState.Stopped))
@@ -56,10 +57,8 @@ public sealed class ReviveMasters : CloudActivity, IPreviewed
         scope.Context.Set(Dead, damage.With(MasterState.Silent));
         scope.Context.Set(Survivors, damage.With(MasterState.Alive));
         scope.Context.Set(NeedsRestore, damage.NeedsRestore);
-        return CloudStep.Settled;
+        return Progress.Done;
     }
-
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     /// <summary>A later step chooses the newer of both sources.</summary>
     private static async Task ConfirmRebuildAsync(ClusterScope scope, Damage damage)
@@ -81,28 +80,28 @@ public sealed class ReviveMasters : CloudActivity, IPreviewed
         $"If '{stopped}' does not answer five minutes after its start, its machine is replaced. "
         + "If most masters are lost then, etcd is restored.";
 
-    private static async Task<CloudStep> PowerAsync(ClusterScope scope, DamageSurvey survey, string master)
+    private static async Task<Progress> PowerAsync(ClusterScope scope, DamageSurvey survey, string master)
     {
-        var property = $"Powered {master}";
-        var hadItsChance = scope.Context.GetProperty<string>(property) is not null;
+        var property = new StepProperty<string>($"Powered {master}");
+        var hadItsChance = scope.Context.Get(property) is not null;
         var instance = await survey.FindInstanceAsync(master);
         var step = instance?.State switch
         {
-            InstanceState.Stopping when scope.Preview is null => CloudStep.Waiting($"Instance '{master}' is stopping"),
+            InstanceState.Stopping when scope.Preview is null => CloudOrders.Wait($"Instance '{master}' is stopping"),
             InstanceState.Stopped or InstanceState.Stopping =>
                 await InstanceLaunch.StartAsync(scope, scope.Plan.Node(master), instance.Id),
-            InstanceState.Running when !hadItsChance => await CloudStep.ChangeAsync(
+            InstanceState.Running when !hadItsChance => await CloudOrders.ChangeAsync(
                 scope, Change.Of(Verbs.Reboot, Subjects.Instance, master),
                 () => scope.Cloud.Instances.RebootAsync(instance.Id, scope.CancellationToken)),
-            _ => CloudStep.Settled,
+            _ => Progress.Done,
         };
 
         // A boot that is under way is the master's one chance, whoever has ordered it.
         var isFirstBoot = !hadItsChance && instance?.State.IsBooting() == true;
-        if (step.Changes.Count > 0 || isFirstBoot)
+        if (step.Orders.Count > 0 || isFirstBoot)
         {
-            scope.Context.SetProperty(property, "yes");
-            scope.Context.SetProperty(SinceProperty, "");
+            scope.Context.Set(property, "yes");
+            scope.Context.Set(SinceProperty, "");
         }
 
         return step;
@@ -111,10 +110,10 @@ public sealed class ReviveMasters : CloudActivity, IPreviewed
     private static bool IsPatient(ClusterScope scope)
     {
         var now = scope.Clock.GetUtcNow();
-        if (DateTimeOffset.TryParse(scope.Context.GetProperty<string>(SinceProperty), CultureInfo.InvariantCulture, out var since))
+        if (DateTimeOffset.TryParse(scope.Context.Get(SinceProperty), CultureInfo.InvariantCulture, out var since))
             return now - since < scope.Tempo.ToReal(Patience);
 
-        scope.Context.SetProperty(SinceProperty, $"{now:O}");
+        scope.Context.Set(SinceProperty, $"{now:O}");
         return true;
     }
 }

@@ -143,6 +143,11 @@ internal sealed class ObjectWriter(ClusterScope scope, KubernetesApi api)
             if (await CreateAsync(saved, token) is { } warning)
                 _warnings.Enqueue(warning);
         }
+        catch (NotYetException unserved)
+        {
+            // The other objects need not wait for this one's kind or namespace.
+            _refused.Enqueue((saved, new KubernetesException(unserved.Message, isTransient: true)));
+        }
         catch (MasterplanException fault)
         {
             _refused.Enqueue((saved, fault));

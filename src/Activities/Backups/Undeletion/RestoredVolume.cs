@@ -47,11 +47,11 @@ internal sealed class RestoredVolume(
     }
 
     /// <summary>Settled once each has a PersistentVolume that waits for its claim.</summary>
-    public static async Task<CloudStep> AdvanceAsync(
+    public static async Task<Progress> AdvanceAsync(
         ClusterScope scope, KubernetesApi api, List<RestoredVolume> volumes)
     {
         if (volumes.Count == 0)
-            return CloudStep.Settled;
+            return Progress.Done;
 
         var listed = await scope.Cloud.BlockStorage.ListAsync(scope.CancellationToken);
         var byName = listed.Where(one => one.State != VolumeState.Error).ToLookup(one => one.Name);
@@ -62,8 +62,8 @@ internal sealed class RestoredVolume(
             throw new ConfigurationException($"The new volume '{failed.Name}'", "", Problem);
         }
 
-        var ordering = await CloudStep.ChangeAllAsync(scope, missing, one => one.OrderAsync(), one => one.Order);
-        if (!ordering.IsSettled)
+        var ordering = await CloudOrders.ChangeAllAsync(scope, missing, one => one.OrderAsync(), one => one.Order);
+        if (!ordering.IsDone)
             return ordering;
 
         foreach (var volume in volumes)
@@ -73,12 +73,12 @@ internal sealed class RestoredVolume(
             // The claim was planned with an earlier list. The next attempt plans it with the real size.
             var hasOtherSize = found is not null && HasSize(found) && found.Size != volume.Gib;
             if (found?.State == VolumeState.Creating || hasOtherSize)
-                return CloudStep.Waiting($"The volume of PVC {volume.ClaimId} is being filled");
+                return CloudOrders.Wait($"The volume of PVC {volume.ClaimId} is being filled");
 
             await volume.ReserveAsync(api, found?.Id ?? Guid.Empty);
         }
 
-        return CloudStep.Settled;
+        return Progress.Done;
     }
 
     private static bool HasSize(Volume volume) =>

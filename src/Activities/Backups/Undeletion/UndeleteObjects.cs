@@ -13,7 +13,7 @@ namespace Masterplan.Activities.Backups.Undeletion;
     DisplayName = "Undelete objects")]
 public sealed class UndeleteObjects : ClusterActivity, IPreviewed
 {
-    private const string StopsPodsProperty = "StopsPods";
+    private static readonly StepProperty<bool> StopsPodsProperty = new("StopsPods");
 
     [Input(DisplayName = "Namespace", Description = "The objects' namespace; empty for objects that have none.")]
     public Input<string> Namespace { get; set; } = new("");
@@ -46,7 +46,7 @@ public sealed class UndeleteObjects : ClusterActivity, IPreviewed
         {
             return await AdvanceAsync(scope);
         }
-        catch (ExoscaleException outage) when (outage.IsTransient && scope.Context.GetProperty<bool>(StopsPodsProperty))
+        catch (ExoscaleException outage) when (outage.IsTransient && scope.Context.Get(StopsPodsProperty))
         {
             RenewDeadline(scope.Context);
             return Progress.NotYet(new Cause.CloudUnavailable(), $"The stopped pods wait for Exoscale's API: {outage.Message}");
@@ -59,8 +59,8 @@ public sealed class UndeleteObjects : ClusterActivity, IPreviewed
         var reader = scope.Service<BackupReader>();
         var (request, workflow) = (RequestOf(scope), scope.Context.WorkflowExecutionContext);
         await RequireAdminAsync(scope, request);
-        var property = $"Backup of {request.Namespace}/{request.Objects}{request.RevertClaims}";
-        var chosen = workflow.GetProperty<string>(property);
+        var property = new StepProperty<string>($"Backup of {request.Namespace}/{request.Objects}{request.RevertClaims}");
+        var chosen = workflow.Get(property);
         var saved = await reader.FindAsync(scope, request, chosen);
         var backups = string.Join(", ", saved.Backups);
         if (saved.OtherCluster is { } other)
@@ -71,14 +71,17 @@ public sealed class UndeleteObjects : ClusterActivity, IPreviewed
         // A backup that is taken from now on has only a part of the objects. The choice must outlast a retry.
         if (scope.Preview is null && chosen is null)
         {
-            workflow.SetProperty(property, saved.Backups[0]);
+            workflow.Set(property, saved.Backups[0]);
             return Progress.NotYet($"The objects are taken from backup {backups}", TimeSpan.Zero);
         }
 
         var plan = await UndeletePlan.ReadAsync(scope, api, request, saved);
-        if (await PrepareVolumesAsync(scope, api, plan) is { } preparing)
+        var preparing = await PrepareVolumesAsync(scope, api, plan);
+        if (!preparing.IsDone)
             return preparing;
-        if (await CreateAsync(scope, api, plan, saved) is { } binding)
+
+        var binding = await CreateAsync(scope, api, plan, saved);
+        if (!binding.IsDone)
             return binding;
 
         if (scope.Preview is null)
@@ -122,7 +125,7 @@ public sealed class UndeleteObjects : ClusterActivity, IPreviewed
     }
 
     /// <summary>No pod stops before every restored volume is ready.</summary>
-    private static async Task<Progress?> PrepareVolumesAsync(
+    private static async Task<Progress> PrepareVolumesAsync(
         ClusterScope scope, KubernetesApi api, UndeletePlan plan)
     {
         if (plan is { Terminating: { } terminating, Swaps: [] })
@@ -135,9 +138,9 @@ public sealed class UndeleteObjects : ClusterActivity, IPreviewed
         if (!restoring.IsDone)
             return restoring;
         if (plan.Swaps is not [var first, ..])
-            return null;
+            return Progress.Done;
 
-        scope.Context.SetProperty(StopsPodsProperty, true);
+        scope.Context.Set(StopsPodsProperty, true);
         var hold = scope.Preview is null ? new ServiceGap(scope.Context).Open("PVCs change their volumes") : Progress.Done;
         if (!hold.IsDone)
             return hold;
@@ -146,14 +149,14 @@ public sealed class UndeleteObjects : ClusterActivity, IPreviewed
         foreach (var swap in plan.Swaps)
             await swap.DeleteAsync(scope, api);
         if (scope.Preview is not null)
-            return null;
+            return Progress.Done;
 
         // A StatefulSet may create the claim again, and then no later plan has its warnings.
         plan.Warnings.ForEach(scope.Warn);
         return Progress.NotYet(new Cause.PodsNotReady(), $"The pods of {first.Claim} are stopping");
     }
 
-    private static async Task<Progress?> CreateAsync(
+    private static async Task<Progress> CreateAsync(
         ClusterScope scope, KubernetesApi api, UndeletePlan plan, SavedObjects saved)
     {
         var writer = new ObjectWriter(scope, api);
@@ -163,14 +166,17 @@ public sealed class UndeleteObjects : ClusterActivity, IPreviewed
 
         plan.Warnings.ForEach(scope.Warn);
         if (scope.Preview is not null)
-            return null;
+            return Progress.Done;
 
         await writer.ReturnOwnersAsync(saved);
         foreach (var claim in plan.Rebound)
             await writer.RequestWholeVolumeAsync(claim);
         writer.ThrowRefusals();
         var unbound = plan.Unbound ?? plan.Restored.FirstOrDefault()?.Claim;
-        return unbound is null ? null : Progress.NotYet(new Cause.PodsNotReady(), $"{unbound} is not bound to its restored volume yet");
+        if (unbound is null)
+            return Progress.Done;
+
+        return Progress.NotYet(new Cause.PodsNotReady(), $"{unbound} is not bound to its restored volume yet");
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) => scope.TryAsync(AttemptAsync);

@@ -33,7 +33,7 @@ public sealed class BeginRotationStage : ClusterActivity, IPreviewed
             await scope.StoreAsync(RecordChanges.Stage(stage), () => scope.Secrets.SaveRotation(scope.Cluster, rotation));
         }
 
-        await IssueCertificate.IssueAsync(scope, node: "", IssueCertificate.UsualRenewBefore);
+        IssueCertificate.IssueForAdministrators(scope, IssueCertificate.UsualRenewBefore);
 
         // Later stages make up for a skipped step.
         if (stage == RotationStage.Issue || (stage > RotationStage.Issue && scope.Preview is null))
@@ -41,8 +41,6 @@ public sealed class BeginRotationStage : ClusterActivity, IPreviewed
 
         return Progress.Done;
     }
-
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     /// <summary>Safe to repeat, because the stage is stored afterwards.</summary>
     private static async Task PrepareAsync(ClusterScope scope, RotationStage stage, KeyRotation? rotation)
@@ -80,19 +78,19 @@ public sealed class BeginRotationStage : ClusterActivity, IPreviewed
         scope.Secrets.SaveEncryptionKeys(scope.Cluster, change(scope.Secrets.EncryptionKeys(scope.Cluster)));
 
     /// <summary>A node that has missed a stage would be locked out by the next one, so no skipped step gets past this check.</summary>
-    internal static async Task<Progress?> CheckAsync(ClusterScope scope, INode node, bool isFirst)
+    internal static async Task<Progress> CheckAsync(ClusterScope scope, INode node, bool isFirst)
     {
         if ((await scope.NodeAsync(node.Name)).ConfiguredAt is null)
             throw new NotYetException(new Cause.NodeNotReady(node.Name), $"Node '{node.Name}' is not configured yet");
 
         if (!isFirst)
-            await IssueCertificate.IssueAsync(scope, node.Name, renewBefore: TimeSpan.Zero);
+            await IssueCertificate.IssueForNodeAsync(scope, node.Name, renewBefore: TimeSpan.Zero);
 
         var desired = await scope.ConfigurationAsync(node.Name);
         var found = (await node.InspectAsync(desired.Paths, scope.CancellationToken)).ToDictionary();
         await SharedKeys.RefuseWrongRecordsAsync(scope, node.Name, desired, found);
         if (isFirst || NodeChanges.Compare(desired, found) is { Certificates: [], Units: [], StaticPods: [] })
-            return null;
+            return Progress.Done;
 
         throw new NodeException($"Node '{node.Name}' lacks the files of the rotation's current stage. "
             + "Cancel this run, and repeat its command.", isTransient: false)

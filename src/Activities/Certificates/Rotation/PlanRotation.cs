@@ -28,8 +28,6 @@ public sealed class PlanRotation : ClusterActivity, IPreviewed
         return Progress.Done;
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
-
     internal static List<RotationStage> Check(ClusterScope scope, bool completes, string leak)
     {
         var open = scope.Secrets.FindRotation(scope.Cluster) is { IsOpen: true } found ? found : null;

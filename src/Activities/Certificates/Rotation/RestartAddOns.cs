@@ -41,8 +41,6 @@ public sealed class RestartAddOns : ClusterActivity, IPreviewed, IOnlyChanges
         return Progress.Done;
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
-
     internal static IEnumerable<(AddOn AddOn, ObjectKey Key)> WorkloadsOf(ClusterPlan plan) =>
         ManifestsOf(plan).Select(workload => (workload.AddOn, ObjectKey.Of(workload.Manifest, "")));
 

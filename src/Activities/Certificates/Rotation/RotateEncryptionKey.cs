@@ -31,8 +31,6 @@ public sealed class RotateEncryptionKey : ClusterActivity, IPreviewed
         return Progress.Done;
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
-
     /// <summary>Null if the stored keys have passed the step already.</summary>
     internal string? DueStep(ClusterScope scope)
     {

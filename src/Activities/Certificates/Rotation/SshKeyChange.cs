@@ -74,7 +74,7 @@ internal static class SshKeyChange
         scope.OnEachAsync(scope.Plan.AllNodes, async node =>
         {
             await scope.ChangeAsync([Change.Of(verb, Subjects.LoginKey, key, node.Name)], () => change(node));
-            return null;
+            return Progress.Done;
         });
 
     private static async Task AppendAsync(INode node, string path, string line, CancellationToken cancellationToken)

@@ -2,6 +2,7 @@ using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Cloud.Provisioning;
 
@@ -9,27 +10,25 @@ namespace Masterplan.Activities.Cloud.Provisioning;
 [Needs(Need.Master, Need.Machine)]
 public sealed class AttachElasticIp : CloudNodeActivity, IPreviewed
 {
-    private protected override Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node) =>
+    private protected override Task<Progress> NextAsync(ClusterScope scope, PlannedNode node) =>
         AdvanceAsync(scope, node);
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
-
-    internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, PlannedNode node)
+    internal static async Task<Progress> AdvanceAsync(ClusterScope scope, PlannedNode node)
     {
         if (await scope.ElasticIpAsync() is "")
         {
             await DirectApi.ReportNewMasterAsync(scope, node);
-            return CloudStep.Settled;
+            return Progress.Done;
         }
 
         var instance = await scope.FindInstanceAsync(node.Name);
         var ip = await scope.FindAsync(ResourceKinds.ElasticIp, scope.Plan.ElasticIpDescription);
         if (instance?.ResourceId is null || ip?.ResourceId is null)
-            return CloudStep.Waiting($"Instance '{node.Name}' or the elastic IP does not exist yet");
+            return CloudOrders.Wait($"Instance '{node.Name}' or the elastic IP does not exist yet");
         var current = await CloudResources.InstanceAsync(scope, instance);
         var id = Guid.Parse(ip.ResourceId);
         if (current.ElasticIps.Any(attached => attached.Id == id))
-            return CloudStep.Settled;
+            return Progress.Done;
 
         // A new address needs new certificates on every master, so the masters come first.
         if (scope.Preview is null && await scope.Cloud.ElasticIps.FindAsync(id, scope.CancellationToken) is null)
@@ -37,10 +36,10 @@ public sealed class AttachElasticIp : CloudNodeActivity, IPreviewed
             scope.Warn(
                 $"The elastic IP {ip.Address} was deleted. "
                 + $"For a new one, run: masterplan bootstrap {scope.Cluster}");
-            return CloudStep.Settled;
+            return Progress.Done;
         }
 
-        return await CloudStep.ChangeAsync(
+        return await CloudOrders.ChangeAsync(
             scope, Change.Of(Verbs.Attach, Subjects.ElasticIp, Subjects.OfApi, node.Name),
             () => scope.Cloud.ElasticIps.AttachAsync(id, current.Id, scope.CancellationToken));
     }

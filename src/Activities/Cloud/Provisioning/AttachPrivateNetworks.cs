@@ -17,12 +17,10 @@ namespace Masterplan.Activities.Cloud.Provisioning;
 [Needs(Need.Machine)]
 public sealed class AttachPrivateNetworks : CloudNodeActivity, IPreviewed
 {
-    private protected override Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node) =>
+    private protected override Task<Progress> NextAsync(ClusterScope scope, PlannedNode node) =>
         AdvanceAsync(scope, node);
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
-
-    internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, PlannedNode node)
+    internal static async Task<Progress> AdvanceAsync(ClusterScope scope, PlannedNode node)
     {
         await using var machine = await scope.OpenAsync(node.Name);
         // Somebody else may have attached other networks, which stay.
@@ -30,7 +28,7 @@ public sealed class AttachPrivateNetworks : CloudNodeActivity, IPreviewed
         var given = list.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         var names = scope.Plan.PrivateNetworksOf(node);
         if (names.Count == 0 && !list.Succeeded)
-            return CloudStep.Settled;
+            return Progress.Done;
         var networks = await ListAsync(scope);
         var planned = networks.Where(network => names.Contains(network.Name)).ToList();
         var entry = await scope.InstanceAsync(node.Name);
@@ -42,7 +40,7 @@ public sealed class AttachPrivateNetworks : CloudNodeActivity, IPreviewed
         foreach (var former in surplus)
         {
             var step = await DetachAsync(scope, node, former, instance.Id);
-            if (!step.IsSettled)
+            if (!step.IsDone)
                 return step;
             attached.Remove(former);
         }
@@ -52,12 +50,12 @@ public sealed class AttachPrivateNetworks : CloudNodeActivity, IPreviewed
         await ConfigureAsync(scope, machine, entry.SshAddress!, planned);
         foreach (var missing in planned.Except(attached))
         {
-            if (await AttachAsync(scope, node, missing, instance.Id) is { IsSettled: false } attaching)
+            if (await AttachAsync(scope, node, missing, instance.Id) is { IsDone: false } attaching)
                 return attaching;
         }
 
         return scope.Plan.Spec.Network.Private.Length == 0
-            ? CloudStep.Settled
+            ? Progress.Done
             : await RecordAddressAsync(scope, machine, instance.Id);
     }
 
@@ -67,9 +65,9 @@ public sealed class AttachPrivateNetworks : CloudNodeActivity, IPreviewed
             (await ListAsync(scope)).Single(network => network.Name == scope.Plan.Spec.Network.Private).Id,
             scope.CancellationToken);
 
-    internal static Task<CloudStep> AttachAsync(
+    internal static Task<Progress> AttachAsync(
         ClusterScope scope, PlannedNode node, PrivateNetwork network, Guid instance) =>
-        CloudStep.ChangeAsync(
+        CloudOrders.ChangeAsync(
             scope,
             Change.Of(Verbs.Attach, Subjects.PrivateNetwork, network.Name, node.Name),
             () => scope.Cloud.PrivateNetworks.AttachAsync(network.Id, instance, scope.CancellationToken));
@@ -111,25 +109,25 @@ public sealed class AttachPrivateNetworks : CloudNodeActivity, IPreviewed
     }
 
     /// <summary>Removes the list last, so that an interrupted attempt is repeated.</summary>
-    private static async Task<CloudStep> RemoveSettingsAsync(ClusterScope scope, INode machine)
+    private static async Task<Progress> RemoveSettingsAsync(ClusterScope scope, INode machine)
     {
         await scope.RemoveAsync(machine, [NodePaths.PrivateInterfaces]);
         await machine.MustRunAsync(scope.CancellationToken, "networkctl", "reload");
         await scope.RemoveAsync(machine, [NodePaths.PrivateNetworks]);
-        return CloudStep.Settled;
+        return Progress.Done;
     }
 
     /// <summary>etcd and others cannot start before the node has the address.</summary>
-    private static async Task<CloudStep> RecordAddressAsync(ClusterScope scope, INode machine, Guid instance)
+    private static async Task<Progress> RecordAddressAsync(ClusterScope scope, INode machine, Guid instance)
     {
         var network = await OfNodesAsync(scope);
         if (network.AddressOf(instance) is not { } address
             || await InterfaceAsync(scope, machine, address) is null)
-            return CloudStep.Waiting(
+            return CloudOrders.Wait(
                 $"Node '{machine.Name}' has no address in private network '{network.Name}' yet");
         await scope.RecordAsync(
             ResourceKinds.Instance, machine.Name, instance.ToString(), privateAddress: address);
-        return CloudStep.Settled;
+        return Progress.Done;
     }
 
     private static async Task<string?> InterfaceAsync(ClusterScope scope, INode machine, string address)
@@ -139,9 +137,9 @@ public sealed class AttachPrivateNetworks : CloudNodeActivity, IPreviewed
         return found.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [_, var name, ..] ? name : null;
     }
 
-    private static Task<CloudStep> DetachAsync(
+    private static Task<Progress> DetachAsync(
         ClusterScope scope, PlannedNode node, PrivateNetwork network, Guid instance) =>
-        CloudStep.ChangeAsync(
+        CloudOrders.ChangeAsync(
             scope,
             Change.Of(Verbs.Detach, Subjects.PrivateNetwork, network.Name, node.Name),
             () => scope.Cloud.PrivateNetworks.DetachAsync(network.Id, instance, scope.CancellationToken));

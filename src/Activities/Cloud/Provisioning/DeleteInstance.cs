@@ -32,11 +32,11 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
     public Input<bool> ForTeardown { get; set; } = new(false);
 
     /// <summary>While the cluster cannot do without this master, the step is a quorum check.</summary>
-    bool ISafeguard.IsGuarding(ActivityExecutionContext context) => context.GetProperty<bool>(IInterlock.IsNeededKey);
+    bool ISafeguard.IsGuarding(ActivityExecutionContext context) => context.Get(IInterlock.IsNeededKey);
 
     Exemption? IMayBeExempt.ExemptionIn(ActivityExecutionContext context) => context.Get(ForTeardown) ? Exemption.Teardown : null;
 
-    private protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node)
+    private protected override async Task<Progress> NextAsync(ClusterScope scope, PlannedNode node)
     {
         if (scope.Context.Get(ForTeardown))
         {
@@ -47,7 +47,7 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
         // The ledger's instance counts under any name.
         if (await CloudResources.InstancesAsync(scope, node.Name) is [var ours, ..])
         {
-            if (await WithdrawAsync(scope, ours.Id) is { IsSettled: false } leaving)
+            if (await WithdrawAsync(scope, ours.Id) is { IsDone: false } leaving)
                 return leaving;
             if (ours.State.IsPoweredOn() && await HasSurvivorsAsync(scope, node))
                 await HandOverAsync(scope, node.Name);
@@ -62,7 +62,7 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
         scope.Secrets.DeleteCertificates(scope.Cluster, node.Name);
         if (!scope.Context.Get(ForTeardown))
             await Peers.RevokeAsync(scope, node.Name);
-        return CloudStep.Settled;
+        return Progress.Done;
     }
 
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
@@ -84,14 +84,14 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
     /// <summary>Moves the API's clients and etcd's leader away. A master that does not obey delays its deletion only briefly.</summary>
     private static async Task HandOverAsync(ClusterScope scope, string master)
     {
-        const string StopsProperty = "StopsApiServer";
+        var stopsProperty = new StepProperty<bool>("StopsApiServer");
         var handover = new StepTimer(scope.Context, LeavingProperty);
         await PassInterlockAsync(scope, master, handover);
         if (await ServesApiAsync(scope, master))
-            scope.Context.SetProperty(StopsProperty, true);
+            scope.Context.Set(stopsProperty, true);
 
         var isPatient = handover.Measure() < HandoverPatience;
-        if (scope.Context.GetProperty<bool>(StopsProperty))
+        if (scope.Context.Get(stopsProperty))
             await TryAsync(StopApiServerAsync);
         await TryAsync(() => EtcdLeadership.HandOverFromPeerAsync(scope, master));
 
@@ -106,6 +106,10 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
             try
             {
                 await move();
+            }
+            catch (NotYetException) when (!isPatient)
+            {
+                // The time for the handover is over.
             }
             catch (MasterplanException exception) when (!exception.IsTransient || !isPatient)
             {
@@ -133,9 +137,9 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
         && await scope.FindInstanceAsync(master) is { SshAddress: not null }
         && (await scope.WaitForApiServerAsync(master)).IsDone;
 
-    private async Task<CloudStep> WithdrawAsync(ClusterScope scope, Guid? instance) =>
+    private async Task<Progress> WithdrawAsync(ClusterScope scope, Guid? instance) =>
         scope.Context.Get(ForTeardown)
-            ? CloudStep.Settled
+            ? Progress.Done
             : await IngressAddress.WithdrawAsync(scope, NodeOf(scope), instance);
 
     internal static async Task PreviewAsync(ClusterScope scope, string node)
@@ -164,34 +168,40 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
             entry ?? new(ResourceKinds.Instance, instance.Name, $"{instance.Id}", instance.PublicIp, ""));
     }
 
-    internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, Instance instance) =>
-        await DetachVolumesAsync(scope, instance) ?? await DeleteAsync(scope, instance);
+    internal static async Task<Progress> AdvanceAsync(ClusterScope scope, Instance instance)
+    {
+        var detaching = await DetachVolumesAsync(scope, instance);
+        if (!detaching.IsDone)
+            return detaching;
 
-    private static async Task<CloudStep> DeleteAsync(ClusterScope scope, Instance instance)
+        return await DeleteAsync(scope, instance);
+    }
+
+    private static async Task<Progress> DeleteAsync(ClusterScope scope, Instance instance)
     {
         // A machine keeps its protection while its deletion has to wait.
         if (scope is { Preview: null, Plan.Spec.Protected: true })
             await scope.Interlock.PassAsync(scope, [Deleting(instance.Name)]);
         await Protection.AllowDeletionAsync(scope, instance);
-        return await CloudStep.ChangeAsync(
+        return await CloudOrders.ChangeAsync(
             scope,
             Deleting(instance.Name),
             () => scope.Cloud.Instances.DeleteAsync(instance.Id, scope.CancellationToken));
     }
 
-    internal static Task<CloudStep> StopAsync(ClusterScope scope, Instance instance) => CloudStep.ChangeAsync(
+    internal static Task<Progress> StopAsync(ClusterScope scope, Instance instance) => CloudOrders.ChangeAsync(
         scope, Change.Of(Verbs.Stop, Subjects.Instance, instance.Name),
         () => scope.Cloud.Instances.StopAsync(instance.Id, scope.CancellationToken));
 
     private static Change Deleting(string name) => Change.Of(Verbs.Delete, Subjects.Instance, name);
 
     /// <summary>
-    /// Shuts the machine down first, so that nothing writes to the volumes. Null if it has none.
+    /// Shuts the machine down first, so that nothing writes to the volumes. Done if it has none.
     /// </summary>
-    private static async Task<CloudStep?> DetachVolumesAsync(ClusterScope scope, Instance instance)
+    private static async Task<Progress> DetachVolumesAsync(ClusterScope scope, Instance instance)
     {
         if (!scope.Plan.Spec.AddOns.Volumes)
-            return null;
+            return Progress.Done;
         var volumes = (await scope.Cloud.BlockStorage.ListAsync(scope.CancellationToken))
             .Where(volume => volume.Instance?.Id == instance.Id).ToList();
 
@@ -199,17 +209,17 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
         var attached = volumes.FindAll(volume =>
             volume.State == VolumeState.Attached || (volume.State == VolumeState.Attaching && scope.Preview is not null));
         if (volumes.Count == 0)
-            return null;
+            return Progress.Done;
         if (attached.Count == 0)
-            return CloudStep.Waiting($"The volumes of instance '{instance.Name}' are being detached");
+            return CloudOrders.Wait($"The volumes of instance '{instance.Name}' are being detached");
 
         // A plan lists what the run does once the instance is running or stopped.
         var isOff = instance.IsLeaving || instance.State is InstanceState.Stopped or InstanceState.Error;
         if (!isOff && instance.State != InstanceState.Running && scope.Preview is null)
-            return CloudStep.Waiting($"Instance '{instance.Name}' is neither running nor stopped");
+            return CloudOrders.Wait($"Instance '{instance.Name}' is neither running nor stopped");
 
         var needsStop = !isOff && instance.State != InstanceState.Stopping;
-        if (needsStop && await StopAsync(scope, instance) is { IsSettled: false } stopping)
+        if (needsStop && await StopAsync(scope, instance) is { IsDone: false } stopping)
             return stopping;
         return await ClusterVolumes.DetachAsync(scope, attached);
     }

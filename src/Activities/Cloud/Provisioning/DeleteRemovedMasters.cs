@@ -6,6 +6,7 @@ using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Nodes.WireGuard;
 using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Cloud.Provisioning;
 
@@ -14,14 +15,15 @@ namespace Masterplan.Activities.Cloud.Provisioning;
     DisplayName = "Delete removed masters")]
 public sealed class DeleteRemovedMasters : CloudActivity, IPreviewed
 {
-    private protected override async Task<CloudStep> NextAsync(ClusterScope scope)
+    private protected override async Task<Progress> NextAsync(ClusterScope scope)
     {
         foreach (var master in Removed(scope.Plan))
         {
             if (await CloudResources.InstancesAsync(scope, master.Name) is [var instance, ..])
             {
                 await MasterAuditLog.SaveAsync(scope, instance);
-                return await ObstacleAsync(scope) ?? await DeleteInstance.AdvanceAsync(scope, instance);
+                var obstacle = await ObstacleAsync(scope);
+                return obstacle.IsDone ? await DeleteInstance.AdvanceAsync(scope, instance) : obstacle;
             }
 
             await scope.DeleteNodeObjectAsync(await scope.AnyApiServerAsync(), master.Name);
@@ -32,7 +34,7 @@ public sealed class DeleteRemovedMasters : CloudActivity, IPreviewed
             await Peers.RevokeAsync(scope, master.Name);
         }
 
-        return CloudStep.Settled;
+        return Progress.Done;
     }
 
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
@@ -48,9 +50,9 @@ public sealed class DeleteRemovedMasters : CloudActivity, IPreviewed
         }
     }
 
-    /// <summary>Null unless the instance is that of a removed master, which etcd may still need.</summary>
-    internal static async Task<CloudStep?> ObstacleAsync(ClusterScope scope, string instance) =>
-        Removed(scope.Plan).Any(master => master.Name == instance) ? await ObstacleAsync(scope) : null;
+    /// <summary>Done unless the instance is that of a removed master, which etcd may still need.</summary>
+    internal static async Task<Progress> ObstacleAsync(ClusterScope scope, string instance) =>
+        Removed(scope.Plan).Any(master => master.Name == instance) ? await ObstacleAsync(scope) : Progress.Done;
 
     private static IEnumerable<PlannedNode> Removed(ClusterPlan plan)
     {
@@ -79,7 +81,7 @@ public sealed class DeleteRemovedMasters : CloudActivity, IPreviewed
         row.Name == master || row.ReadFirstMasters()?.Any(first => first.Key == master) == true;
 
     /// <summary>With records from an old export, the spec may lack masters that etcd still needs.</summary>
-    private static async Task<CloudStep?> ObstacleAsync(ClusterScope scope)
+    private static async Task<Progress> ObstacleAsync(ClusterScope scope)
     {
         var masters = new MasterRemoval([.. scope.Plan.Masters.Select(master => master.Name)], []);
         await using var node = await scope.OpenAsync(masters.Staying[0]);
@@ -87,9 +89,9 @@ public sealed class DeleteRemovedMasters : CloudActivity, IPreviewed
         {
             var (next, _) = await EtcdShrink.ObserveAsync(scope, node, cluster, masters);
             if (next is EtcdShrink.Wait wait)
-                return CloudStep.Waiting($"{cluster.Id}-etcd: {wait.Why}");
+                return CloudOrders.Wait($"{cluster.Id}-etcd: {wait.Why}");
         }
 
-        return null;
+        return Progress.Done;
     }
 }

@@ -40,7 +40,7 @@ public sealed class DeleteResources : CloudActivity, IPreviewed, IMayBeExempt
 
     Exemption? IMayBeExempt.ExemptionIn(ActivityExecutionContext context) => context.Get(OnlyUnplanned) ? null : Exemption.Teardown;
 
-    private protected override async Task<CloudStep> NextAsync(ClusterScope scope)
+    private protected override async Task<Progress> NextAsync(ClusterScope scope)
     {
         var (kind, onlyUnplanned) = (scope.Context.Get(Kind) ?? "", scope.Context.Get(OnlyUnplanned));
         if (!onlyUnplanned)
@@ -53,9 +53,7 @@ public sealed class DeleteResources : CloudActivity, IPreviewed, IMayBeExempt
         return await AdvanceAsync(scope, kind, onlyUnplanned);
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
-
-    internal static async Task<CloudStep> AdvanceAsync(ClusterScope scope, string kind, bool onlyUnplanned)
+    internal static async Task<Progress> AdvanceAsync(ClusterScope scope, string kind, bool onlyUnplanned)
     {
         var planned = onlyUnplanned
             ? scope.Plan.Resources
@@ -72,18 +70,18 @@ public sealed class DeleteResources : CloudActivity, IPreviewed, IMayBeExempt
         if (kind == ResourceKinds.VolumeSnapshot && resources.Count > 0)
             resources = await WithoutLeavingAsync(scope, resources);
         if (kind == ResourceKinds.SecurityGroup
-            && await RemoveRulesAsync(scope, resources) is { IsSettled: false } removing)
+            && await RemoveRulesAsync(scope, resources) is { IsDone: false } removing)
             return removing;
         foreach (var resource in resources)
         {
             if (await scope.Ledger.IsSharedAsync(scope.Cluster, resource.Id, scope.CancellationToken))
                 continue;
             if (kind == ResourceKinds.Instance && onlyUnplanned && scope.Preview is null
-                && await DeleteRemovedMasters.ObstacleAsync(scope, resource.Name) is { } needed)
+                && await DeleteRemovedMasters.ObstacleAsync(scope, resource.Name) is { IsDone: false } needed)
                 return needed;
 
             var step = await RemoveAsync(scope, kind, resource);
-            if (!step.IsSettled)
+            if (!step.IsDone)
                 return step;
         }
 
@@ -91,10 +89,10 @@ public sealed class DeleteResources : CloudActivity, IPreviewed, IMayBeExempt
             scope.Secrets.DeleteVolumeKey(scope.Cluster);
         foreach (var entry in entries.Where(entry => !planned.Contains(entry.Name)))
             await scope.ForgetAsync(kind, entry.Name);
-        return CloudStep.Settled;
+        return Progress.Done;
     }
 
-    private static async Task<CloudStep> RemoveAsync(
+    private static async Task<Progress> RemoveAsync(
         ClusterScope scope, string kind, CloudResources.Found resource)
     {
         if (kind == ResourceKinds.Instance)
@@ -106,12 +104,12 @@ public sealed class DeleteResources : CloudActivity, IPreviewed, IMayBeExempt
         try
         {
             var what = Change.Of(Verbs.Delete, kind, resource.Name);
-            return await CloudStep.ChangeAsync(scope, what, () => DeleteAsync(scope, kind, resource));
+            return await CloudOrders.ChangeAsync(scope, what, () => DeleteAsync(scope, kind, resource));
         }
         catch (ExoscaleException exception) when (exception.Kind == ExoscaleErrorKind.Conflict)
         {
             // Its last user may be about to disappear.
-            return CloudStep.Waiting(
+            return CloudOrders.Wait(
                 $"The {kind} '{resource.Name}' is still in use: {exception.Message}");
         }
     }
@@ -134,17 +132,17 @@ public sealed class DeleteResources : CloudActivity, IPreviewed, IMayBeExempt
         return await scope.Cloud.Instances.FindAsync(holder.Id, scope.CancellationToken) is null ? volume : null;
     }
 
-    private static async Task<CloudStep> DeleteInstanceAsync(
+    private static async Task<Progress> DeleteInstanceAsync(
         ClusterScope scope, CloudResources.Found resource)
     {
         var found = await scope.Cloud.Instances.FindAsync(Guid.Parse(resource.Id), scope.CancellationToken);
         if (found is not { IsLeaving: false })
-            return CloudStep.Waiting($"Instance '{resource.Name}' is being deleted");
+            return CloudOrders.Wait($"Instance '{resource.Name}' is being deleted");
         if (scope.Preview is null)
             return await DeleteInstance.AdvanceAsync(scope, found);
 
         await DeleteInstance.PreviewAsync(scope, found);
-        return CloudStep.Settled;
+        return Progress.Done;
     }
 
     private static Task<Operation> DeleteAsync(
@@ -172,7 +170,7 @@ public sealed class DeleteResources : CloudActivity, IPreviewed, IMayBeExempt
         };
 
     /// <summary>Groups whose rules name each other cannot be deleted.</summary>
-    private static async Task<CloudStep> RemoveRulesAsync(
+    private static async Task<Progress> RemoveRulesAsync(
         ClusterScope scope, IReadOnlyList<CloudResources.Found> resources)
     {
         var rules = new List<(SecurityGroup Group, SecurityGroupRule Rule)>();

@@ -23,25 +23,25 @@ internal static class DirectApi
             throw new ConfigurationException($"The spec of cluster '{scope.Cluster}'", faults);
     }
 
-    public static async Task<CloudStep> ReleaseAddressAsync(ClusterScope scope)
+    public static async Task<Progress> ReleaseAddressAsync(ClusterScope scope)
     {
         if (await EntryAsync(scope) is not { } entry || (await scope.FootprintAsync()).IsRecovery)
-            return CloudStep.Settled;
+            return Progress.Done;
 
         // The rest of this run may be what repairs a master.
         if (await FaultsAsync(scope) is [var fault, ..])
         {
             scope.Warn($"The elastic IP and its open port stay until the next `apply`. {fault}");
-            return CloudStep.Settled;
+            return Progress.Done;
         }
 
         var owned = await CloudResources.ElasticIpsAsync(scope);
         var found = owned.FirstOrDefault(ip => $"{ip.Id}" == entry.ResourceId || ip.Description == entry.Name);
-        if (found is not null && await ReleaseAsync(scope, found) is { IsSettled: false } releasing)
+        if (found is not null && await ReleaseAsync(scope, found) is { IsDone: false } releasing)
             return releasing;
 
         await scope.ForgetAsync(ResourceKinds.ElasticIp, entry.Name);
-        return CloudStep.Settled;
+        return Progress.Done;
     }
 
     public static async Task ReportNewMasterAsync(ClusterScope scope, PlannedNode master)
@@ -105,7 +105,7 @@ internal static class DirectApi
         return faults;
     }
 
-    private static async Task<CloudStep> ReleaseAsync(ClusterScope scope, ElasticIp ip)
+    private static async Task<Progress> ReleaseAsync(ClusterScope scope, ElasticIp ip)
     {
         var text = $"The address {ip.Ip} of the API is released. Every kubeconfig that names it stops working.";
         await DataLoss.OfResource("Release the address of the API", new(LossKind.Address, $"{ip.Id}", text)).ConfirmAsync(scope);
@@ -118,16 +118,16 @@ internal static class DirectApi
         var masters = await Task.WhenAll(listed
             .Where(instance => scope.Plan.FindNode(instance.Name) is not { Role: NodeRole.Worker })
             .Select(instance => cloud.Instances.GetAsync(instance.Id, token)));
-        var detaching = await CloudStep.ChangeAllAsync(
+        var detaching = await CloudOrders.ChangeAllAsync(
             scope,
             Array.FindAll(masters, master => master.Has(ip.Id)),
             master => cloud.ElasticIps.DetachAsync(ip.Id, master.Id, token),
             master => Change.Of(Verbs.Detach, Subjects.ElasticIp, Subjects.OfApi, master.Name));
-        if (!detaching.IsSettled)
+        if (!detaching.IsDone)
             return detaching;
 
         var release = Change.Of(Verbs.Release, Subjects.ElasticIp, Subjects.OfApi);
-        return await CloudStep.ChangeAsync(scope, release, () => cloud.ElasticIps.DeleteAsync(ip.Id, token));
+        return await CloudOrders.ChangeAsync(scope, release, () => cloud.ElasticIps.DeleteAsync(ip.Id, token));
     }
 
     /// <summary>Masterplan keeps no kubeconfig, but the audit logs name those that were used.</summary>

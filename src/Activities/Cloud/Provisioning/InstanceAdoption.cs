@@ -2,6 +2,7 @@ using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Safeguards.Reservations;
 using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale.Instances;
 using Masterplan.Exoscale.PrivateNetworks;
 
@@ -36,7 +37,7 @@ internal sealed class InstanceAdoption(ClusterScope scope, PlannedNode node, Ins
     }
 
     /// <summary>Settled once the instance runs, has an address, and is in its security group.</summary>
-    public async Task<CloudStep> BringIntoServiceAsync()
+    public async Task<Progress> BringIntoServiceAsync()
     {
         // A run waits for the end of a reboot or migration, and a plan lists what follows.
         var isRunning = instance.State == InstanceState.Running || (scope.Preview is not null && instance.State.IsPoweredOn());
@@ -52,7 +53,7 @@ internal sealed class InstanceAdoption(ClusterScope scope, PlannedNode node, Ins
             return await ReturnToSecurityGroupAsync();
 
         var state = instance.State.ToString().ToLowerInvariant();
-        return CloudStep.Waiting($"Instance '{node.Name}' is {state}");
+        return CloudOrders.Wait($"Instance '{node.Name}' is {state}");
     }
 
     /// <summary>
@@ -68,7 +69,7 @@ internal sealed class InstanceAdoption(ClusterScope scope, PlannedNode node, Ins
     }
 
     /// <summary>Without a public address, the first boot needs the private network.</summary>
-    private Task<CloudStep> StartAsync()
+    private Task<Progress> StartAsync()
     {
         if (Network is not null && !instance.PrivateNetworks.Any(attached => attached.Id == Network.Id))
             return AttachPrivateNetworks.AttachAsync(scope, node, Network, instance.Id);
@@ -77,23 +78,23 @@ internal sealed class InstanceAdoption(ClusterScope scope, PlannedNode node, Ins
     }
 
     /// <summary>Attaches the node's own security group again. Other groups stay, and are reported.</summary>
-    private async Task<CloudStep> ReturnToSecurityGroupAsync()
+    private async Task<Progress> ReturnToSecurityGroupAsync()
     {
         if (!WasKnown || instance.IsPrivate)
-            return CloudStep.Settled;
+            return Progress.Done;
 
         var recorded = await scope.FindAsync(ResourceKinds.SecurityGroup, ClusterPlan.GroupName(scope.Cluster, node.Role));
         if (recorded?.ResourceId is null)
-            return CloudStep.Settled;
+            return Progress.Done;
 
         var own = Guid.Parse(recorded.ResourceId);
         foreach (var other in instance.SecurityGroups.Where(group => group.Id != own))
             scope.ReportDrift($"Instance '{node.Name}' is also in the security group {other.Id}, which may open more ports. It stays.");
         if (instance.SecurityGroups.Any(group => group.Id == own))
-            return CloudStep.Settled;
+            return Progress.Done;
 
         scope.Preview?.Closed.TryAdd(node.Name, "Its instance has left its security group. A run compares its files after its return.");
-        return await CloudStep.ChangeAsync(
+        return await CloudOrders.ChangeAsync(
             scope,
             Change.Of(Verbs.Return, Subjects.Instance, node.Name),
             () => scope.Cloud.SecurityGroups.AttachAsync(own, instance.Id, scope.CancellationToken));

@@ -21,17 +21,17 @@ internal sealed class InstanceLaunch(ClusterScope scope, PlannedNode node, Ledge
     /// <summary>The id of a type never changes, so the launches of a plan share one list.</summary>
     private static readonly ConditionalWeakTable<ClusterPlan, IReadOnlyList<InstanceType>> Types = [];
 
-    public static Task<CloudStep> StartAsync(ClusterScope scope, PlannedNode node, Guid instance) =>
-        CloudStep.ChangeAsync(
+    public static Task<Progress> StartAsync(ClusterScope scope, PlannedNode node, Guid instance) =>
+        CloudOrders.ChangeAsync(
             scope,
             Change.Of(Verbs.Start, Subjects.Instance, node.Name),
             () => scope.Cloud.Instances.StartAsync(instance, scope.CancellationToken));
 
-    public async Task<CloudStep> CreateAsync()
+    public async Task<Progress> CreateAsync()
     {
         var obstacle = await TemplateTrial.ObstacleAsync(scope, node);
         if (obstacle is not null)
-            return CloudStep.Waiting(obstacle);
+            return CloudOrders.Wait(obstacle);
 
         // A new machine has a new host key and no configuration.
         await scope.ForgetMachineAsync(node);
@@ -42,32 +42,32 @@ internal sealed class InstanceLaunch(ClusterScope scope, PlannedNode node, Ledge
             await scope.ForgetAsync(ResourceKinds.Instance, node.Name);
 
         var creation = Change.Of(Verbs.Create, Subjects.Instance, node.Name);
-        return await CloudStep.CreateAsync(scope, node.Name, creation, () => OrderAsync(request!));
+        return await CloudOrders.CreateAsync(scope, node.Name, creation, () => OrderAsync(request!));
     }
 
     /// <summary>The cause is one of <see cref="DeletionCauses"/>.</summary>
-    public async Task<CloudStep> ReplaceAsync(Instance old, string cause)
+    public async Task<Progress> ReplaceAsync(Instance old, string cause)
     {
         var deletion = await DeleteAsync(old, cause);
-        if (!deletion.IsSettled)
+        if (!deletion.IsDone)
             return deletion;
 
         return await CreateAsync();
     }
 
-    public async Task<CloudStep> DeleteDuplicatesAsync(IEnumerable<Instance> duplicates)
+    public async Task<Progress> DeleteDuplicatesAsync(IEnumerable<Instance> duplicates)
     {
         foreach (var duplicate in duplicates.Reverse())
         {
             var deletion = await DeleteAsync(duplicate, DeletionCauses.Duplicate);
-            if (!deletion.IsSettled)
+            if (!deletion.IsDone)
                 return deletion;
         }
 
-        return CloudStep.Settled;
+        return Progress.Done;
     }
 
-    private async Task<CloudStep> DeleteAsync(Instance instance, string cause)
+    private async Task<Progress> DeleteAsync(Instance instance, string cause)
     {
         var deletion = Change.Of(Verbs.Delete, Subjects.Instance, instance.Name, cause: cause, detail: $"{instance.Id}");
         var loss = $"Instance '{instance.Name}' ({instance.Id}), {cause}, is deleted with everything on its disk.";
@@ -78,7 +78,8 @@ internal sealed class InstanceLaunch(ClusterScope scope, PlannedNode node, Ledge
             await scope.Interlock.PassAsync(scope, [deletion]);
 
         await Protection.AllowDeletionAsync(scope, instance);
-        return await CloudStep.ChangeAsync(scope, deletion, () => scope.Cloud.Instances.DeleteAsync(instance.Id, scope.CancellationToken));
+        return await CloudOrders.ChangeAsync(
+            scope, deletion, () => scope.Cloud.Instances.DeleteAsync(instance.Id, scope.CancellationToken));
     }
 
     /// <summary>Security groups filter only the public interface. No source says whether Exoscale accepts them without one.</summary>

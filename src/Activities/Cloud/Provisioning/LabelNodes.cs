@@ -20,7 +20,7 @@ public sealed class LabelNodes : ClusterActivity, IPreviewed, IOnlyChanges
         var nodes = (await api.NodesAsync(scope.CancellationToken)).ToDictionary(
             node => node.Metadata.Name, StringComparer.Ordinal);
         await LabelAsync(scope, api, nodes);
-        return await InstanceLinks.AdvanceAsync(scope, api, nodes) ?? Progress.Done;
+        return await InstanceLinks.AdvanceAsync(scope, api, nodes);
     }
 
     /// <summary>Nodes that register during the run have no labels yet.</summary>

@@ -2,6 +2,7 @@ using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.FirstContact;
 using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale.Instances;
 
 namespace Masterplan.Activities.Cloud.Provisioning;
@@ -12,7 +13,7 @@ namespace Masterplan.Activities.Cloud.Provisioning;
 [Needs(Need.PlannedNode, Need.MastersWithData, Need.CloudResources)]
 public sealed class LaunchCoreOsNode : CloudNodeActivity, IPreviewed
 {
-    private protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node)
+    private protected override async Task<Progress> NextAsync(ClusterScope scope, PlannedNode node)
     {
         var entry = await scope.FindInstanceAsync(node.Name);
         var launch = new InstanceLaunch(scope, node, entry);
@@ -22,7 +23,7 @@ public sealed class LaunchCoreOsNode : CloudNodeActivity, IPreviewed
 
         var instance = instances[0];
         var cleanup = await launch.DeleteDuplicatesAsync(instances.Skip(1));
-        if (!cleanup.IsSettled)
+        if (!cleanup.IsDone)
             return cleanup;
 
         if (await HasAbandonedImageAsync(scope, node, entry, instance))

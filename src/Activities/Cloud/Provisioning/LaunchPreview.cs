@@ -1,13 +1,14 @@
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Cloud.Provisioning;
 
 /// <summary>Adds a launch to a plan. The cloud gets no order, so the plan has to assume the new machine and its first start.</summary>
 internal static class LaunchPreview
 {
-    public static async Task AddAsync(ClusterScope scope, PlannedNode node, Func<Task<CloudStep>> launchOrAdopt)
+    public static async Task AddAsync(ClusterScope scope, PlannedNode node, Func<Task<Progress>> launchOrAdopt)
     {
         if (scope.IsAssumed(node.Name))
             return;

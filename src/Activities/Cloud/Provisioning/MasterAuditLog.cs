@@ -1,6 +1,7 @@
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale.Instances;
 
 namespace Masterplan.Activities.Cloud.Provisioning;
@@ -20,13 +21,13 @@ internal static class MasterAuditLog
     /// <summary>Tries once for each machine, although the step repeats.</summary>
     public static async Task SaveAsync(ClusterScope scope, Instance master)
     {
-        var triedProperty = $"AuditLogOf{master.Id:n}";
-        if (!master.State.IsPoweredOn() || scope.Context.GetProperty<bool>(triedProperty))
+        var triedProperty = new StepProperty<bool>($"AuditLogOf{master.Id:n}");
+        if (!master.State.IsPoweredOn() || scope.Context.Get(triedProperty))
             return;
         if (await scope.NodeAsync(master.Name) is not { ConfiguredAt: not null })
             return;
 
-        scope.Context.SetProperty(triedProperty, true);
+        scope.Context.Set(triedProperty, true);
         using var late = new CancellationTokenSource(Patience, scope.Clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, scope.CancellationToken);
         try

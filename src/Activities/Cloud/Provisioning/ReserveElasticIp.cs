@@ -2,6 +2,7 @@ using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes.Ingress;
 using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale.ElasticIps;
 
 namespace Masterplan.Activities.Cloud.Provisioning;
@@ -12,14 +13,12 @@ namespace Masterplan.Activities.Cloud.Provisioning;
     DisplayName = "Reserve elastic IP")]
 public sealed class ReserveElasticIp : CloudActivity, IPreviewed
 {
-    private protected override async Task<CloudStep> NextAsync(ClusterScope scope) =>
-        await AdvanceAsync(scope) is { IsSettled: false } step
+    private protected override async Task<Progress> NextAsync(ClusterScope scope) =>
+        await AdvanceAsync(scope) is { IsDone: false } step
             ? step
             : await IngressAddress.ReserveAsync(scope);
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
-
-    private static async Task<CloudStep> AdvanceAsync(ClusterScope scope)
+    private static async Task<Progress> AdvanceAsync(ClusterScope scope)
     {
         if (!scope.Plan.Spec.Access.ApiElasticIp)
             return await DirectApi.ReleaseAddressAsync(scope);
@@ -34,20 +33,20 @@ public sealed class ReserveElasticIp : CloudActivity, IPreviewed
         var check = HealthCheck(scope.Plan.Spec.Kubernetes.ApiPort);
         if (ours?.Healthcheck is { } found
             && (found.Mode, found.Port, found.Uri) != (check.Mode, check.Port, check.Uri))
-            return await CloudStep.ChangeAsync(
+            return await CloudOrders.ChangeAsync(
                 scope, Change.Of(Verbs.Correct, Subjects.HealthCheck, Subjects.OfApi),
                 () => scope.Cloud.ElasticIps.ChangeHealthCheckAsync(ours.Id, check, scope.CancellationToken));
         if (ours is { Ip.Length: > 0 })
-            return await CloudStep.FoundAsync(
+            return await CloudOrders.FoundAsync(
                 scope, ResourceKinds.ElasticIp, name, ours.Id.ToString(), ours.Ip);
         if (ours is not null)
-            return CloudStep.Waiting("The elastic IP has no address yet");
+            return CloudOrders.Wait("The elastic IP has no address yet");
         if (await scope.FindAsync(ResourceKinds.ElasticIp, name) is { Address: { } lost })
             scope.Warn(
                 $"The elastic IP {lost} was deleted, so the API gets a new address. "
                 + "Create kubeconfigs again, and change DNS.");
         var desired = new NewElasticIp { Description = name, Labels = Labels.Of(scope), Healthcheck = check };
-        return await CloudStep.CreateAsync(
+        return await CloudOrders.CreateAsync(
             scope, name, Change.Of(Verbs.Reserve, Subjects.ElasticIp, Subjects.OfApi),
             () => scope.Cloud.ElasticIps.CreateAsync(desired, scope.CancellationToken));
     }

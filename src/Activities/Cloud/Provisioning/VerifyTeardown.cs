@@ -76,15 +76,15 @@ public sealed class VerifyTeardown : ClusterActivity, IUnplanned
     /// The teardown of the first release has no steps for the key and its role.
     /// They stay while a node could use them.
     /// </summary>
-    private static async Task<CloudStep> DeleteVolumeKeyAsync(ClusterScope scope)
+    private static async Task<Progress> DeleteVolumeKeyAsync(ClusterScope scope)
     {
         var held = (await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken))
             .Select(entry => entry.Kind)
             .ToHashSet();
         if (held.Contains(ResourceKinds.Instance))
-            return CloudStep.Settled;
+            return Progress.Done;
         var step = await DeleteResources.AdvanceAsync(scope, ResourceKinds.ApiKey, onlyUnplanned: false);
-        return step.IsSettled
+        return step.IsDone
             ? await DeleteResources.AdvanceAsync(scope, ResourceKinds.IamRole, onlyUnplanned: false)
             : step;
     }

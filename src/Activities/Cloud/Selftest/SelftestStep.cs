@@ -66,7 +66,7 @@ public abstract class SelftestStep : NamedClusterActivity, IUnplanned
     }
 
     private protected static bool IsLasting(Exception fault, CancellationToken cancellationToken) =>
-        !Transience.IsTransient(fault) && ClusterFaults.IsOfOneCluster(fault, cancellationToken);
+        fault is not NotYetException && !Transience.IsTransient(fault) && ClusterFaults.IsOfOneCluster(fault, cancellationToken);
 
     private Task<SelftestScope> OpenAsync(ActivityExecutionContext context, CancellationToken token) =>
         SelftestScope.OpenAsync(context, ClusterOf(context), StageOf(context), token);

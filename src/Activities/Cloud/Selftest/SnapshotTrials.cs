@@ -15,7 +15,7 @@ internal sealed class SnapshotTrials(
     SelftestScope test, ClusterScope scope, List<Volume> volumes, List<VolumeSnapshot> snapshots)
 {
     private const int Count = 16;
-    private const string AtOnceProperty = "AtOnce";
+    private static readonly StepProperty<int> AtOnceProperty = new("AtOnce");
 
     private BlockStorageApi Api => scope.Cloud.BlockStorage;
 
@@ -34,10 +34,10 @@ internal sealed class SnapshotTrials(
         bool IsOurs(string name) => name.StartsWith(PrefixOf(scope), StringComparison.Ordinal);
     }
 
-    public async Task<CloudStep> NextAsync()
+    public async Task<Progress> NextAsync()
     {
         if (volumes.Exists(IsBusy) || snapshots.Exists(one => one.State is "creating" or "promoting" or "destroying"))
-            return CloudStep.Waiting("The trial volumes are changing");
+            return CloudOrders.Wait("The trial volumes are changing");
 
         if (!test.HasAsked(OpenQuestion.ManySnapshots))
             return await TryAsync(OpenQuestion.ManySnapshots, TakeManyAsync);
@@ -59,7 +59,7 @@ internal sealed class SnapshotTrials(
     private string NameOf(int number) => $"{PrefixOf(scope)}{number:d12}";
 
     /// <summary>A refusal is an answer too.</summary>
-    private async Task<CloudStep> TryAsync(OpenQuestion question, Func<Task<CloudStep>> trial)
+    private async Task<Progress> TryAsync(OpenQuestion question, Func<Task<Progress>> trial)
     {
         try
         {
@@ -71,13 +71,13 @@ internal sealed class SnapshotTrials(
         }
     }
 
-    private async Task<CloudStep> AnswerAsync(OpenQuestion question, Answer answer)
+    private async Task<Progress> AnswerAsync(OpenQuestion question, Answer answer)
     {
         await test.AnswerAsync(question, answer);
         return await NextAsync();
     }
 
-    private async Task<CloudStep> TakeManyAsync()
+    private async Task<Progress> TakeManyAsync()
     {
         var count = await CountAsync();
         var missing = Enumerable.Range(1, count).Select(NameOf).Except(volumes.Select(one => one.Name)).ToList();
@@ -85,16 +85,16 @@ internal sealed class SnapshotTrials(
             return await CreateAsync(missing, source: null);
 
         var unsaved = volumes.ExceptBy(snapshots.Select(one => one.Name), one => one.Name).ToList();
-        var atOnce = scope.Context.GetProperty<int>(AtOnceProperty);
+        var atOnce = scope.Context.Get(AtOnceProperty);
         if (unsaved.Count == 0)
             return await AnswerAsync(OpenQuestion.ManySnapshots, Judge(atOnce));
 
-        var step = await CloudStep.ChangeAllAsync(
+        var step = await CloudOrders.ChangeAllAsync(
             scope,
             unsaved,
             volume => Api.CreateSnapshotAsync(volume.Id, volume.Name, Token),
             volume => Change.Of(Verbs.Create, ResourceKinds.VolumeSnapshot, volume.Name));
-        scope.Context.SetProperty(AtOnceProperty, Math.Max(atOnce, step.Changes.Count));
+        scope.Context.Set(AtOnceProperty, Math.Max(atOnce, step.Orders.Count));
         return step;
     }
 
@@ -117,7 +117,7 @@ internal sealed class SnapshotTrials(
     }
 
     /// <summary>It also notes whether the next two trials have the snapshots that they will delete.</summary>
-    private async Task<CloudStep> ReadFieldsAsync()
+    private async Task<Progress> ReadFieldsAsync()
     {
         var lacking = Answer.Open("Its snapshot could not be taken.");
         if (SnapshotOf(1) is null)
@@ -133,7 +133,7 @@ internal sealed class SnapshotTrials(
         return await AnswerAsync(OpenQuestion.SnapshotFields, Answer.Settled(text));
     }
 
-    private async Task<CloudStep> DeleteUsedSnapshotAsync()
+    private async Task<Progress> DeleteUsedSnapshotAsync()
     {
         if (SnapshotOf(1) is not { } snapshot)
             return await AnswerAsync(OpenQuestion.UsedSnapshot, Answer.Settled("Yes."));
@@ -145,7 +145,7 @@ internal sealed class SnapshotTrials(
         return await DeleteAsync([snapshot]);
     }
 
-    private async Task<CloudStep> DeleteVolumeFirstAsync()
+    private async Task<Progress> DeleteVolumeFirstAsync()
     {
         if (volumes.Find(one => one.Name == NameOf(2)) is { } volume)
             return await DeleteAsync([volume]);
@@ -156,19 +156,19 @@ internal sealed class SnapshotTrials(
 
     private VolumeSnapshot? SnapshotOf(int number) => snapshots.Find(one => one.Name == NameOf(number));
 
-    private Task<CloudStep> CreateAsync(List<string> names, Guid? source) => CloudStep.ChangeAllAsync(
+    private Task<Progress> CreateAsync(List<string> names, Guid? source) => CloudOrders.ChangeAllAsync(
         scope,
         names,
         name => source is { } id ? Api.CreateFromSnapshotAsync(name, id, Token) : Api.CreateAsync(name, 1, null, Token),
         name => Change.Of(Verbs.Create, ResourceKinds.Volume, name));
 
-    private Task<CloudStep> DeleteAsync(List<Volume> doomed) => CloudStep.ChangeAllAsync(
+    private Task<Progress> DeleteAsync(List<Volume> doomed) => CloudOrders.ChangeAllAsync(
         scope,
         doomed,
         volume => Api.DeleteAsync(volume.Id, Token),
         volume => Change.Of(Verbs.Delete, ResourceKinds.Volume, volume.Name));
 
-    private Task<CloudStep> DeleteAsync(List<VolumeSnapshot> doomed) => CloudStep.ChangeAllAsync(
+    private Task<Progress> DeleteAsync(List<VolumeSnapshot> doomed) => CloudOrders.ChangeAllAsync(
         scope,
         doomed,
         snapshot => Api.DeleteSnapshotAsync(snapshot.Id, Token),

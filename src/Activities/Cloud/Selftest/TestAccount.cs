@@ -12,7 +12,7 @@ namespace Masterplan.Activities.Cloud.Selftest;
     DisplayName = "Test account")]
 public sealed class TestAccount : SelftestStep
 {
-    private const string LooksProperty = "Looks";
+    private static readonly StepProperty<int> LooksProperty = new("Looks");
 
     /// <summary>A check also fails if the cloud's API has a bad moment.</summary>
     private const int MostLooks = 3;
@@ -33,8 +33,8 @@ public sealed class TestAccount : SelftestStep
         var (context, scope) = (test.Context, test.Of(test.Spec.WithThreeMasters()));
         if (await scope.Service<IAccountProblems>().FindAsync(scope) is [_, ..] problems)
         {
-            var looks = context.GetProperty<int>(LooksProperty) + 1;
-            context.SetProperty(LooksProperty, looks);
+            var looks = context.Get(LooksProperty) + 1;
+            context.Set(LooksProperty, looks);
             var cause = string.Join(' ', problems);
             return looks < MostLooks ? Progress.NotYet(cause) : throw new SelftestException(cause);
         }

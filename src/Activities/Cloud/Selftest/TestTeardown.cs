@@ -24,20 +24,21 @@ public sealed class TestTeardown : SelftestStep
 
     private protected override async Task<Progress> TestAsync(SelftestScope test)
     {
-        if (test.Step.Run is null && await PrepareAsync(test) is { } progress)
-            return progress;
+        // After a crash, the step finds the teardown that it has started, even if the cluster is gone by now.
+        if (test.Step.Run is null && test.Record.Held is null)
+            return await PrepareAndStartAsync(test);
 
+        return await AdvanceAsync(test);
+    }
+
+    private async Task<Progress> AdvanceAsync(SelftestScope test)
+    {
         var inputs = new JsonObject { ["deleteVolumes"] = true };
         return await TestedOperation.AdvanceAsync(test, WorkflowIds.Teardown, inputs, test.Context.Get(Deadline));
     }
 
-    /// <summary>Null once the teardown may start.</summary>
-    private static async Task<Progress?> PrepareAsync(SelftestScope test)
+    private async Task<Progress> PrepareAndStartAsync(SelftestScope test)
     {
-        // After a crash, the step finds the teardown that it has started, even if the cluster is gone by now.
-        if (test.Record.Held is not null)
-            return null;
-
         var scope = test.Of(test.Spec);
         var token = scope.CancellationToken;
         var others = await scope.OtherRunsAsync();
@@ -63,7 +64,7 @@ public sealed class TestTeardown : SelftestStep
 
         List<string> ids = [.. held.Except(older).Select(entry => entry.ResourceId).OfType<string>()];
         await test.ChangeAsync(record => record with { Held = ids });
-        return null;
+        return await AdvanceAsync(test);
     }
 
     /// <summary>A teardown cannot delete a template that the cloud is still downloading.</summary>

@@ -20,7 +20,7 @@ internal static class TestedOperation
         if (test.Step.Run is null)
         {
             // Only an admin can begin a self-test, and its cluster has no data.
-            var caller = $"run {ClusterScope.RunOf(context)}";
+            var caller = $"run {CallingRun.Of(context)}";
             var request = new OperationRequest(operation, test.Cluster, inputs, test.Step.Id, caller);
             var start = await operations.StartAsync(request with { IsAdmin = true, AcceptsAllLosses = true }, test.CancellationToken);
             if (start.Run is null)

@@ -8,7 +8,7 @@ namespace Masterplan.Activities.Clusters.Apply;
     DisplayName = "Choose next operation")]
 public sealed class ChooseNextOperation : NamedClusterActivity, IPreviewed
 {
-    private const string ChosenProperty = "ChosenOperations";
+    private static readonly StepProperty<int> ChosenProperty = new("ChosenOperations");
 
     [Output(DisplayName = "Operation", Description = "The id of its workflow; empty after the last one.")]
     public Output<string> Operation { get; set; } = default!;
@@ -23,9 +23,9 @@ public sealed class ChooseNextOperation : NamedClusterActivity, IPreviewed
             ?? throw new ConfigurationException("The step", "", "It needs Masterplan's own server.");
 
         var run = context.WorkflowExecutionContext;
-        var chosen = run.GetProperty<int>(ChosenProperty);
+        var chosen = run.Get(ChosenProperty);
         Answer(context, await course.NextAsync(run.Id, chosen, cancellationToken));
-        run.SetProperty(ChosenProperty, chosen + 1);
+        run.Set(ChosenProperty, chosen + 1);
         return Progress.Done;
     }
 

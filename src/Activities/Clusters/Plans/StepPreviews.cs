@@ -99,7 +99,7 @@ internal sealed class StepPreviews(Preview preview, CancellationToken cancellati
         {
             preview.Obstacles.Enqueue(exception.Message);
         }
-        catch (Exception exception) when (exception is not ExoscaleException && Transience.IsTransient(exception))
+        catch (Exception exception) when (MayPass(exception))
         {
             if (preview.Unreached.Values.Contains(exception.Message))
                 return;
@@ -108,6 +108,9 @@ internal sealed class StepPreviews(Preview preview, CancellationToken cancellati
             preview.Unreached.TryAdd(silent, exception.Message);
         }
     }
+
+    private static bool MayPass(Exception exception) =>
+        exception is NotYetException || (exception is not ExoscaleException && Transience.IsTransient(exception));
 
     private static string SubjectOf(ActivityExecutionContext context, string title) =>
         context.Activity is NodeActivity step ? Preview.SubjectOf(step.TypedNode(context)) : title;

@@ -8,9 +8,18 @@ namespace Masterplan.Activities.Clusters.Records;
 internal sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databases, TimeProvider clock)
 {
     private static readonly List<PropertyInfo> NodeColumns = [.. typeof(NodeRow).GetProperties()];
-    private readonly ConcurrentDictionary<string, (ClusterRow Row, ClusterPlan Plan)> _plans = new(StringComparer.Ordinal);
 
     internal RecordWriter Writer { get; init; } = new(databases);
+
+    /// <summary>For plans.</summary>
+    public ClusterRegistry ReadOnly => field ??= new(databases, clock) { RefusesChanges = true, Plans = Plans };
+
+    private ConcurrentDictionary<string, (ClusterRow Row, ClusterPlan Plan)> Plans { get; init; } = new(StringComparer.Ordinal);
+
+    private bool RefusesChanges { get; init; }
+
+    private IDbContextFactory<ClusterDatabase> Writable =>
+        RefusesChanges ? throw new ChangeInPlanException("a change of the cluster's records") : databases;
 
     internal async Task<ConfigurationException> UnknownAsync(string cluster, CancellationToken cancellationToken)
     {
@@ -29,10 +38,10 @@ internal sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databas
     {
         var row = await FindAsync(cluster, cancellationToken)
             ?? throw await UnknownAsync(cluster, cancellationToken);
-        if (_plans.TryGetValue(cluster, out var cached) && Source(cached.Row) == Source(row))
+        if (Plans.TryGetValue(cluster, out var cached) && Source(cached.Row) == Source(row))
             return cached.Plan;
         var plan = new ClusterPlan(row.ReadSpec().Spec) { CreatedAt = row.CreatedAt };
-        _plans[cluster] = (row, plan);
+        Plans[cluster] = (row, plan);
         return plan;
 
         static (string, string?, string, DateTimeOffset) Source(ClusterRow row) => (row.SpecYaml, row.Resolved, row.Version, row.CreatedAt);
@@ -56,7 +65,7 @@ internal sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databas
 
     public async Task AcceptAsync(ResolvedSpec next, CancellationToken cancellationToken = default)
     {
-        await using var database = await databases.CreateDbContextAsync(cancellationToken);
+        await using var database = await Writable.CreateDbContextAsync(cancellationToken);
         var row = await database.Clusters.FindAsync([next.Spec.Name], cancellationToken);
         if (row is null)
         {
@@ -78,7 +87,7 @@ internal sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databas
         database => database.Changes.AnyAsync(row => row.Run == run && row.Cluster == cluster, cancellationToken), cancellationToken);
 
     public Task SetVersionAsync(
-        string cluster, KubernetesVersion version, CancellationToken cancellationToken = default) => databases.UseAsync(
+        string cluster, KubernetesVersion version, CancellationToken cancellationToken = default) => Writable.UseAsync(
         database => database.Clusters.Where(row => row.Name == cluster)
             .ExecuteUpdateAsync(row => row.SetProperty(r => r.Version, version.ToString()), cancellationToken), cancellationToken);
 
@@ -94,7 +103,7 @@ internal sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databas
     /// <summary>Writes only the changed columns, because other steps may change the rest at the same time.</summary>
     public async Task RememberAsync(string cluster, string node, Action<NodeRow> change, CancellationToken cancellationToken = default)
     {
-        await using var database = await databases.CreateDbContextAsync(cancellationToken);
+        await using var database = await Writable.CreateDbContextAsync(cancellationToken);
         var stored = await RecordQueries.Of(database).Node(database, cluster, node, cancellationToken);
         var row = stored ?? new() { Cluster = cluster, Name = node };
         var before = NodeColumns.ToDictionary(column => column, column => column.GetValue(row));
@@ -132,25 +141,25 @@ internal sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databas
             return;
         }
 
-        await using var database = await databases.CreateDbContextAsync(cancellationToken);
+        await using var database = await Writable.CreateDbContextAsync(cancellationToken);
         await database.Nodes.Where(row => row.Cluster == plan.Name && row.Name == node.Name).ExecuteDeleteAsync(cancellationToken);
     }
 
     /// <summary>No member is left to join, so all masters start etcd together.</summary>
-    public Task BeginEtcdAnewAsync(string cluster, CancellationToken cancellationToken = default) => databases.UseAsync(
+    public Task BeginEtcdAnewAsync(string cluster, CancellationToken cancellationToken = default) => Writable.UseAsync(
         database => database.Nodes.Where(row => row.Cluster == cluster)
             .ExecuteUpdateAsync(row => row.SetProperty(r => r.EtcdJoins, (string?)null), cancellationToken), cancellationToken);
 
     public async Task ForgetAsync(string cluster, CancellationToken cancellationToken = default)
     {
-        await using var database = await databases.CreateDbContextAsync(cancellationToken);
+        await using var database = await Writable.CreateDbContextAsync(cancellationToken);
         await DeleteRowsAsync(database, cluster, cancellationToken);
     }
 
     /// <summary>For a cluster that keeps running. With half of its records, a repair would launch machines or create keys.</summary>
     internal async Task ForgetWithKeysAsync(string cluster, CancellationToken cancellationToken)
     {
-        await using var database = await databases.CreateDbContextAsync(cancellationToken);
+        await using var database = await Writable.CreateDbContextAsync(cancellationToken);
         await using var transaction = await database.Database.BeginTransactionAsync(cancellationToken);
         var folder = $"clusters/{cluster}/";
         await database.Secrets.Where(row => row.Name.StartsWith(folder)).ExecuteDeleteAsync(cancellationToken);

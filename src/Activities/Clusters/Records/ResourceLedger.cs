@@ -5,10 +5,18 @@ namespace Masterplan.Activities.Clusters.Records;
 /// <summary>Rows are written before a resource is requested, so that an interrupted request is found again by its name.</summary>
 internal sealed class ResourceLedger(IDbContextFactory<ClusterDatabase> databases, TimeProvider clock)
 {
+    /// <summary>For plans.</summary>
+    public ResourceLedger ReadOnly => field ??= new(databases, clock) { RefusesChanges = true };
+
+    private bool RefusesChanges { get; init; }
+
+    private IDbContextFactory<ClusterDatabase> Writable =>
+        RefusesChanges ? throw new ChangeInPlanException("a change of the ledger") : databases;
+
     private long Now => ClusterDatabase.Stamps.ConvertToProviderTyped(clock.GetUtcNow());
 
     public Task PlanAsync(string cluster, string kind, string name, string run, string step,
-        CancellationToken cancellationToken = default) => databases.UseAsync(database => database.Database.ExecuteSqlAsync($"""
+        CancellationToken cancellationToken = default) => Writable.UseAsync(database => database.Database.ExecuteSqlAsync($"""
         INSERT INTO Ledger (Cluster, Kind, Name, Run, Step, PlannedAt) VALUES ({cluster}, {kind}, {name}, {run}, {step}, {Now})
         ON CONFLICT (Cluster, Kind, Name) DO NOTHING
         """, cancellationToken), cancellationToken);
@@ -18,7 +26,7 @@ internal sealed class ResourceLedger(IDbContextFactory<ClusterDatabase> database
         string cluster, string kind, string name, string run, string resourceId,
         string? address = null, string? privateAddress = null, CancellationToken cancellationToken = default)
     {
-        await using var database = await databases.CreateDbContextAsync(cancellationToken);
+        await using var database = await Writable.CreateDbContextAsync(cancellationToken);
         var row = await FindAsync(database, cluster, kind, name, cancellationToken);
         if (row?.ResourceId != resourceId || (address ?? row.Address) != row.Address
             || (privateAddress ?? row.PrivateAddress) != row.PrivateAddress)
@@ -31,7 +39,7 @@ internal sealed class ResourceLedger(IDbContextFactory<ClusterDatabase> database
                 """, cancellationToken);
     }
 
-    public Task RemoveAsync(string cluster, string kind, string name, CancellationToken cancellationToken = default) => databases.UseAsync(
+    public Task RemoveAsync(string cluster, string kind, string name, CancellationToken cancellationToken = default) => Writable.UseAsync(
         database => database.Ledger.Where(row => row.Cluster == cluster && row.Kind == kind && row.Name == name)
             .ExecuteDeleteAsync(cancellationToken), cancellationToken);
 

@@ -6,6 +6,7 @@ using Elsa.Workflows.Runtime;
 using Elsa.Workflows.Runtime.Requests;
 using Elsa.Workflows.Runtime.Stimuli;
 using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Composition.ElsaServer;
 
@@ -20,7 +21,7 @@ internal static class ChildWorkflows
         ActivityExecutionContext context, Workflow child, ICollection<KeyValuePair<string, object>>? given)
     {
         var input = (given ?? []).DistinctBy(pair => pair.Key).ToDictionary();
-        foreach (var (name, value) in ClusterScope.InheritedInput(context, child.Inputs.Select(declared => declared.Name), input.Keys))
+        foreach (var (name, value) in CallingRun.InheritedInput(context, child.Inputs.Select(declared => declared.Name), input.Keys))
             input.TryAdd(name, value);
         return input;
     }
@@ -51,8 +52,8 @@ public sealed class BulkDispatchWorkflows : Elsa.Workflows.Runtime.Activities.Bu
 {
     /// <summary>The events that Elsa raises for this activity carry the child's ID.</summary>
     private const string ChildEnded = "Elsa.DispatchWorkflow";
-    private const string NextProperty = "NextItem";
-    private const string ItemsProperty = "AllItems";
+    private static readonly StepProperty<int> NextProperty = new("NextItem");
+    private static readonly StepProperty<string> ItemsProperty = new("AllItems");
 
     [Input(Description = "The maximum number of concurrent runs. 0 means no limit.")]
     public Input<int?>? MaxConcurrency { get; set; }
@@ -73,8 +74,8 @@ public sealed class BulkDispatchWorkflows : Elsa.Workflows.Runtime.Activities.Bu
 
         if (limit < items.Count)
         {
-            context.SetProperty(ItemsProperty, JsonSerializer.Serialize(items));
-            context.SetProperty(NextProperty, limit);
+            context.Set(ItemsProperty, JsonSerializer.Serialize(items));
+            context.Set(NextProperty, limit);
         }
 
         foreach (var item in items.Take(limit))
@@ -124,11 +125,11 @@ public sealed class BulkDispatchWorkflows : Elsa.Workflows.Runtime.Activities.Bu
 
     private async ValueTask OnChildEndedAsync(ActivityExecutionContext context)
     {
-        var items = JsonNode.Parse(context.GetProperty<string>(ItemsProperty) ?? "[]")!.AsArray();
-        var next = context.GetProperty<int>(NextProperty);
+        var items = JsonNode.Parse(context.Get(ItemsProperty) ?? "[]")!.AsArray();
+        var next = context.Get(NextProperty);
         if (next < items.Count)
         {
-            context.SetProperty(NextProperty, next + 1);
+            context.Set(NextProperty, next + 1);
             await StartAsync(context, Plain(items[next])!);
             return;
         }

@@ -23,8 +23,6 @@ public sealed class WriteFlannelNetwork : ClusterActivity, IPreviewed, IOnlyChan
         return Progress.Done;
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
-
     internal static async Task WriteAsync(ClusterScope scope)
     {
         // Without flanneld, only masters have certificates for infra-etcd.

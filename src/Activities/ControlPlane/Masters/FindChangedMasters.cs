@@ -19,6 +19,4 @@ public sealed class FindChangedMasters : ClusterActivity, IPreviewed
         scope.Context.Set(Changed, changed.Select(node => node.Name).ToList());
         return Progress.Done;
     }
-
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 }

@@ -18,7 +18,4 @@ public sealed class FindMastersToLaunch : NodeActivity, IPreviewed
         scope.Context.Set(Masters, absent.Prepend(name).Distinct().ToList());
         return Progress.Done;
     }
-
-    Task IPreviewed.PreviewAsync(ClusterScope scope) =>
-        AttemptAsync(scope, NodeOf(scope));
 }

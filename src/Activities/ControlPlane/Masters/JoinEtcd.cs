@@ -175,8 +175,8 @@ public sealed class JoinEtcd : NodeActivity, IPreviewed, IOnlyChanges
         }
     }
 
-    /// <summary>Null once the new master's members have a vote. An API server cannot use them before.</summary>
-    internal static async Task<Progress?> PromoteAsync(ClusterScope scope, INode node)
+    /// <summary>Done once the new master's members have a vote. An API server cannot use them before.</summary>
+    internal static async Task<Progress> PromoteAsync(ClusterScope scope, INode node)
     {
         var members = await InServiceAsync(scope, node.Name);
         var addresses = await scope.MasterAddressesAsync();
@@ -196,7 +196,7 @@ public sealed class JoinEtcd : NodeActivity, IPreviewed, IOnlyChanges
                 return Progress.NotReady(node.Name, $"{cluster.Id}-etcd on '{node.Name}' copies its data");
         }
 
-        return null;
+        return Progress.Done;
     }
 
     /// <summary>The other masters that are configured.</summary>

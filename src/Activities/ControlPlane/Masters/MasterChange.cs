@@ -16,12 +16,12 @@ internal sealed class MasterChange(ClusterScope scope, string name)
         (await scope.DisruptionLock.FindAsync(scope.Cluster, scope.CancellationToken))?.Owner == Turn;
 
     /// <summary>For steps that run side by side. The first one takes the disruption lock over from its run.</summary>
-    public async Task<Progress?> TakeTurnAsync(string purpose)
+    public async Task<Progress> TakeTurnAsync(string purpose)
     {
         await scope.DisruptionLock.ReleaseAsync(scope.Cluster, scope.Run, scope.CancellationToken);
         var holding = await scope.TakeLockAsync(Turn, purpose);
         if (holding.Owner == Turn)
-            return null;
+            return Progress.Done;
 
         if (DisruptionLock.RunOf(holding.Owner) == scope.Run)
             return Progress.NotYet($"Node '{name}' waits until this run has finished with another master");
@@ -31,22 +31,23 @@ internal sealed class MasterChange(ClusterScope scope, string name)
 
     public Task EndTurnAsync() => scope.DisruptionLock.ReleaseAsync(scope.Cluster, Turn, scope.CancellationToken);
 
-    /// <summary>Null unless another run has drained another master.</summary>
-    public async Task<Progress?> WaitForDrainedAsync()
+    /// <summary>Done unless another run has drained another master.</summary>
+    public async Task<Progress> WaitForDrainedAsync()
     {
         var verdict = await scope.AskAsync(new Request.RestartMaster(scope.Run, name));
-        return verdict.Refusal is null ? null : Progress.NotYet(new Cause.RunInTheWay(), verdict.Refusal);
+        return verdict.Refusal is null ? Progress.Done : Progress.NotYet(new Cause.RunInTheWay(), verdict.Refusal);
     }
 
-    /// <summary>Null if no other master is drained, and all members of both etcd clusters are healthy, as seen from this node.</summary>
-    public async Task<Progress?> WaitForOthersAsync(INode? node = null)
+    /// <summary>Done if no other master is drained, and all members of both etcd clusters are healthy, as seen from this node.</summary>
+    public async Task<Progress> WaitForOthersAsync(INode? node = null)
     {
-        if (await WaitForDrainedAsync() is { } drained)
+        var drained = await WaitForDrainedAsync();
+        if (!drained.IsDone)
             return drained;
 
         var faults = await EtcdObserver.FaultsAsync(scope, node);
         if (faults.Count == 0)
-            return null;
+            return Progress.Done;
 
         var text = string.Join("; ", faults);
         return Progress.NotYet(Cause.AllMasters, $"Node '{name}' waits to be changed until every etcd member is healthy: {text}");

@@ -36,6 +36,4 @@ public sealed class PlanMasterRemoval : MasterRemovalActivity, IPreviewed
         scope.Context.Set(WorkerNames, scope.Plan.Workers.Select(worker => worker.Name).ToList());
         return Task.FromResult(Progress.Done);
     }
-
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 }

@@ -30,7 +30,8 @@ public sealed class RemoveMasters : MasterRemovalActivity, IPreviewed, IOnlyChan
         await using var node = await scope.OpenAsync(masters.Staying[0]);
         foreach (var cluster in EtcdCluster.All)
         {
-            if (await ShrinkAsync(scope, node, cluster, masters) is { } waiting)
+            var waiting = await ShrinkAsync(scope, node, cluster, masters);
+            if (!waiting.IsDone)
                 return waiting;
         }
 
@@ -62,7 +63,7 @@ public sealed class RemoveMasters : MasterRemovalActivity, IPreviewed, IOnlyChan
         return SpecEditor.WithMasters(known.ReadSpec().EditableYaml(), masters.Staying.Count);
     }
 
-    private static async Task<Progress?> ShrinkAsync(
+    private static async Task<Progress> ShrinkAsync(
         ClusterScope scope, INode node, EtcdCluster cluster, MasterRemoval masters)
     {
         while (true)
@@ -82,7 +83,7 @@ public sealed class RemoveMasters : MasterRemovalActivity, IPreviewed, IOnlyChan
                 case EtcdShrink.Wait wait:
                     return Progress.NotYet(new Cause.EtcdUnhealthy(), $"{cluster.Id}-etcd: {wait.Why}");
                 default:
-                    return null;
+                    return Progress.Done;
             }
         }
     }

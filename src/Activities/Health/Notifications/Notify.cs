@@ -62,7 +62,7 @@ public sealed class Notify : DurableActivity, IMayFail
             Id = $"{context.WorkflowExecutionContext.Id}-{context.Id}",
             Cause = string.IsNullOrEmpty(cause) ? null : cause,
             Cluster = string.IsNullOrEmpty(cluster) ? null : cluster,
-            Run = ClusterScope.RunOf(context),
+            Run = CallingRun.Of(context),
         };
     }
 }

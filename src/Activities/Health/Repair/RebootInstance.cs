@@ -4,6 +4,7 @@ using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Marks;
 using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale.Instances;
 
 namespace Masterplan.Activities.Health.Repair;
@@ -15,34 +16,32 @@ namespace Masterplan.Activities.Health.Repair;
 [Needs(Need.Worker)]
 public sealed class RebootInstance : CloudNodeActivity, IPreviewed
 {
-    private const string BegunProperty = "Begun";
+    private static readonly StepProperty<bool> BegunProperty = new("Begun");
 
     [Output(DisplayName = "Rebooted", Description = "Whether the machine is booting.")]
     public Output<bool> Rebooted { get; set; } = default!;
 
-    private protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node)
+    private protected override async Task<Progress> NextAsync(ClusterScope scope, PlannedNode node)
     {
         var worker = new BrokenWorker(scope, node.Name);
         var instance = await worker.FindInstanceAsync();
         // An interrupted attempt has probably ordered the boot that is under way.
-        var isBooting = scope.Context.GetProperty<bool>(BegunProperty) || instance?.State.IsBooting() == true;
+        var isBooting = scope.Context.Get(BegunProperty) || instance?.State.IsBooting() == true;
         scope.Context.Set(Rebooted, isBooting);
         if (isBooting || instance is null || await worker.WhyNotReadyAsync() is null || !await worker.IsConfiguredAsync())
-            return CloudStep.Settled;
+            return Progress.Done;
 
         var step = instance.State switch
         {
             InstanceState.Stopped => await StartAsync(scope, node.Name, instance),
             InstanceState.Running => await RebootAsync(scope, worker, instance),
-            _ => CloudStep.Waiting($"Instance '{node.Name}' is neither running nor stopped"),
+            _ => CloudOrders.Wait($"Instance '{node.Name}' is neither running nor stopped"),
         };
-        scope.Context.SetProperty(BegunProperty, step.Changes.Count > 0);
+        scope.Context.Set(BegunProperty, step.Orders.Count > 0);
         return step;
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope, NodeOf(scope));
-
-    private static async Task<CloudStep> StartAsync(ClusterScope scope, string name, Instance instance)
+    private static async Task<Progress> StartAsync(ClusterScope scope, string name, Instance instance)
     {
         // A failed repair may have left the node out of service. Any other cordon belongs to a drain.
         var api = await scope.AnyApiServerAsync();
@@ -53,11 +52,11 @@ public sealed class RebootInstance : CloudNodeActivity, IPreviewed
         }
 
         await scope.NoteAsync(repair => repair with { Remedy = "Its machine was powered off, and was started." });
-        return await CloudStep.ChangeAsync(scope, Change.Of(Verbs.Start, Subjects.Instance, name),
+        return await CloudOrders.ChangeAsync(scope, Change.Of(Verbs.Start, Subjects.Instance, name),
             () => scope.Cloud.Instances.StartAsync(instance.Id, scope.CancellationToken));
     }
 
-    private static async Task<CloudStep> RebootAsync(ClusterScope scope, BrokenWorker worker, Instance instance)
+    private static async Task<Progress> RebootAsync(ClusterScope scope, BrokenWorker worker, Instance instance)
     {
         var health = await FailedNodes.ReadAsync(scope, await scope.RepairsAsync());
         var silence = await worker.TryAsync(node => node.InspectAsync(["/etc/machine-id"], scope.CancellationToken));
@@ -65,11 +64,11 @@ public sealed class RebootInstance : CloudNodeActivity, IPreviewed
         {
             scope.Warn($"'{instance.Name}' is not rebooted. {obstacle}");
             await scope.NoteAsync(repair => repair with { Obstacle = obstacle });
-            return CloudStep.Settled;
+            return Progress.Done;
         }
 
         await scope.NoteAsync(repair => repair with { Remedy = "Its machine was rebooted." });
-        return await CloudStep.ChangeAsync(scope, Change.Of(Verbs.Reboot, Subjects.Instance, instance.Name),
+        return await CloudOrders.ChangeAsync(scope, Change.Of(Verbs.Reboot, Subjects.Instance, instance.Name),
             () => scope.Cloud.Instances.RebootAsync(instance.Id, scope.CancellationToken));
     }
 }

@@ -36,8 +36,6 @@ public sealed class ReleasePods : NodeActivity, IPreviewed, IOnlyChanges
             : Progress.Done;
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope, NodeOf(scope));
-
     /// <summary>They no longer run. A PodDisruptionBudget could refuse an eviction, and some pods tolerate every taint.</summary>
     private static async Task DeletePodsAsync(ClusterScope scope, KubernetesApi api, string name)
     {

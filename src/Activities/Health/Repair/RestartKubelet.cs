@@ -33,8 +33,6 @@ public sealed class RestartKubelet : NodeActivity, IPreviewed, IOnlyChanges
         return Progress.Done;
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope, NodeOf(scope));
-
     /// <summary>A restart may have taken effect before a crash or a lost answer. A reboot would then hit a recovering worker.</summary>
     private static Task<bool> HasBegunAsync(ClusterScope scope, string name) =>
         BegunChanges.IncludeAsync(scope, [Change.Of(Verbs.Restart, Subjects.Unit, NodeUnits.Kubelet, name)]);

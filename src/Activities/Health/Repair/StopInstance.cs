@@ -2,6 +2,7 @@ using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale.Instances;
 
 namespace Masterplan.Activities.Health.Repair;
@@ -10,15 +11,13 @@ namespace Masterplan.Activities.Health.Repair;
 [Needs(Need.Worker)]
 public sealed class StopInstance : CloudNodeActivity, IPreviewed, IDisruptsNode
 {
-    private protected override async Task<CloudStep> NextAsync(ClusterScope scope, PlannedNode node) =>
+    private protected override async Task<Progress> NextAsync(ClusterScope scope, PlannedNode node) =>
         await new BrokenWorker(scope, node.Name).FindInstanceAsync() switch
         {
-            null or { State: InstanceState.Stopped } => CloudStep.Settled,
+            null or { State: InstanceState.Stopped } => Progress.Done,
             { State: InstanceState.Running } instance =>
-                await CloudStep.ChangeAsync(scope, Change.Of(Verbs.Stop, Subjects.Instance, node.Name),
+                await CloudOrders.ChangeAsync(scope, Change.Of(Verbs.Stop, Subjects.Instance, node.Name),
                 () => scope.Cloud.Instances.StopAsync(instance.Id, scope.CancellationToken)),
-            _ => CloudStep.Waiting($"Instance '{node.Name}' is neither running nor stopped"),
+            _ => CloudOrders.Wait($"Instance '{node.Name}' is neither running nor stopped"),
         };
-
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope, NodeOf(scope));
 }

@@ -30,10 +30,10 @@ internal static class ProbePods
         if (!scope.Plan.Spec.AddOns.TrafficProbe || scope.Preview is not null)
             return null;
 
-        var property = $"ProbePod:{node}";
+        var property = new StepProperty<string>($"ProbePod:{node}");
         var pods = await api.PodsAsync(All with { Fields = $"spec.nodeName={node}" }, token);
         var pod = pods.MaxBy(one => one.CreationTimestamp());
-        var old = scope.Context.GetProperty<string>(property);
+        var old = scope.Context.Get(property);
         if (old is not null && pod is not null && pod.Uid() != old)
             return Runs(pod) ? null : await WhyNotAsync(scope, api, pod);
         if (!await CanExistAsync(scope, api, node))
@@ -44,7 +44,7 @@ internal static class ProbePods
         if (doomed is not null)
             await api.ForceDeleteAsync(doomed, token);
 
-        scope.Context.SetProperty(property, doomed?.Uid() ?? "none");
+        scope.Context.Set(property, doomed?.Uid() ?? "none");
         return $"No new pod has been scheduled on '{node}' yet";
     }
 

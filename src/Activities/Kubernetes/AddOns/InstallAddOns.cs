@@ -13,7 +13,7 @@ public sealed class InstallAddOns : ClusterActivity, IPreviewed, IOnlyChanges
     private const string BeforeWorkers = "before-workers";
     private const string AfterWorkers = "after-workers";
     private const string WithCertificates = "with-certificates";
-    private const string DoneProperty = "AddOnsDone";
+    private static readonly StepProperty<string> DoneProperty = new("AddOnsDone");
 
     [Input(DisplayName = "Add-ons", UIHint = InputUIHints.DropDown, DefaultValue = AfterWorkers,
         Options = new[] { BeforeWorkers, AfterWorkers, WithCertificates },
@@ -25,7 +25,7 @@ public sealed class InstallAddOns : ClusterActivity, IPreviewed, IOnlyChanges
     /// </summary>
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        var done = (scope.Context.GetProperty<string>(DoneProperty) ?? "")
+        var done = (scope.Context.Get(DoneProperty) ?? "")
             .Split(',', StringSplitOptions.RemoveEmptyEntries)
             .ToList();
         var left = Chosen(scope).Where(addOn => !done.Contains(addOn.Name)).ToList();
@@ -40,21 +40,23 @@ public sealed class InstallAddOns : ClusterActivity, IPreviewed, IOnlyChanges
                 else
                     done.Add(addOn.Name);
             }
+            catch (NotYetException wait)
+            {
+                progress = wait.Progress;
+            }
             catch (MasterplanException fault)
             {
                 faults.Add(fault);
             }
         }
 
-        scope.Context.SetProperty(DoneProperty, string.Join(',', done));
+        scope.Context.Set(DoneProperty, string.Join(',', done));
         if (faults.Find(fault => fault.IsTransient) is { } transient)
             ExceptionDispatchInfo.Throw(transient);
         if (progress.IsDone && faults.Count > 0)
             ExceptionDispatchInfo.Throw(faults[0]);
         return progress;
     }
-
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     private IEnumerable<AddOn> Chosen(ClusterScope scope) => scope.Context.Get(AddOns) switch
     {

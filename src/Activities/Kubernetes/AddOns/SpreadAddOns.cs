@@ -32,14 +32,15 @@ public sealed class SpreadAddOns : ClusterActivity, IPreviewed, IOnlyChanges
             .ToList();
         if (workers.Count < 2)
             return Progress.Done;
-        Progress? waiting = null;
+        var waiting = Progress.Done;
         foreach (var deployment in deployments)
         {
             var progress = await SpreadAsync(scope, api, deployment, workers);
-            waiting ??= progress;
+            if (waiting.IsDone)
+                waiting = progress;
         }
 
-        return waiting ?? Progress.Done;
+        return waiting;
     }
 
     /// <summary>The newest pod of the fullest node, if that node has several and a worker has none.</summary>
@@ -110,13 +111,12 @@ public sealed class SpreadAddOns : ClusterActivity, IPreviewed, IOnlyChanges
         return [.. unfinished.Where(pod => pod.Metadata.DeletionTimestamp is null)];
     }
 
-    private static async Task<Progress?> SpreadAsync(
+    private static async Task<Progress> SpreadAsync(
         ClusterScope scope, KubernetesApi api, JsonObject deployment, List<string> workers)
     {
         var name = $"{deployment["metadata"]!["name"]}";
-        var key = $"Evictions of {name}";
-        var evictions = int.Parse(
-            scope.Context.GetProperty<string>(key) ?? "0", CultureInfo.InvariantCulture);
+        var key = new JsonProperty<int>($"Evictions of {name}");
+        var evictions = scope.Context.Get(key);
         var pods = await PodsAsync(scope, api, deployment);
         // The scheduler counts the old pods of a rollout too, so the new ones may end on one node.
         if (pods.DistinctBy(pod => pod.GetLabel("pod-template-hash")).Count() > 1)
@@ -124,12 +124,12 @@ public sealed class SpreadAddOns : ClusterActivity, IPreviewed, IOnlyChanges
 
         var crowded = Crowded(pods, workers);
         if (crowded is null && evictions == 0)
-            return null;
+            return Progress.Done;
         // An eviction must leave a replica that serves.
         if (pods.Count < 2 || !pods.TrueForAll(Workload.IsReady))
             return Progress.NotYet(new Cause.PodsNotReady(), $"A replica of '{name}' is starting");
         if (crowded is null)
-            return null;
+            return Progress.Done;
         var node = crowded.Spec.NodeName;
         if (evictions >= MostEvictions)
             return GiveUp(scope, name, node);
@@ -141,20 +141,20 @@ public sealed class SpreadAddOns : ClusterActivity, IPreviewed, IOnlyChanges
             refused => refused is null);
         if (refusal is not null)
             return Progress.NotYet(new Cause.NotDrained(), $"A replica of '{name}' may not leave '{node}': {refusal}");
-        scope.Context.SetProperty(key, $"{evictions + 1}");
+        scope.Context.Set(key, evictions + 1);
         return Progress.NotYet(new Cause.PodsNotReady(), $"A replica of '{name}' is leaving '{node}'");
     }
 
-    private static Progress? GiveUp(ClusterScope scope, string name, string node)
+    private static Progress GiveUp(ClusterScope scope, string name, string node)
     {
-        var key = $"Warned of {name}";
-        if (scope.Context.GetProperty<string>(key) is null)
+        var key = new StepProperty<string>($"Warned of {name}");
+        if (scope.Context.Get(key) is null)
             scope.Context.AddExecutionLogEntry(
                 "Warning",
                 $"The replicas of '{name}' stay together on '{node}', "
                 + "because the scheduler puts them back there. Check that the other workers have room.");
-        scope.Context.SetProperty(key, node);
-        return null;
+        scope.Context.Set(key, node);
+        return Progress.Done;
     }
 
     private static bool IsSpread(JsonObject manifest) =>

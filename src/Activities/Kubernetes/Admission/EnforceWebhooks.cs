@@ -25,8 +25,6 @@ public sealed class EnforceWebhooks : ClusterActivity, IPreviewed, IOnlyChanges
         return waiting with { Cause = new Cause.WebhookDown() };
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
-
     /// <summary>Returns those that still fail open.</summary>
     internal static async Task<IReadOnlyList<string>> EnforceAsync(ClusterScope scope)
     {

@@ -38,7 +38,7 @@ internal static class ApplicationChecks
             var inventories = await Inventory.ListAsync(api, scope.CancellationToken);
             return await new ApplicationSync(scope, api, inventories).TakenNamesAsync();
         }
-        catch (Exception exception) when (exception is MasterplanException || Transience.IsTransient(exception))
+        catch (Exception exception) when (exception is MasterplanException or NotYetException || Transience.IsTransient(exception))
         {
             // The run may bring the API server back, and checks again.
             return [];

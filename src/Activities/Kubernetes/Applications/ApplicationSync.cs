@@ -8,10 +8,10 @@ namespace Masterplan.Activities.Kubernetes.Applications;
 /// <summary>Brings the manifests and charts of a cluster to its spec. It throws <see cref="NotYetException"/> while it waits.</summary>
 internal sealed class ApplicationSync(ClusterScope scope, KubernetesApi api, IReadOnlyList<Inventory> inventories)
 {
-    private const string FinishedProperty = "FinishedEntries";
-    private const string AwaitedProperty = "AwaitedInventory";
+    private static readonly StepProperty<int> FinishedProperty = new("FinishedEntries");
+    private static readonly StepProperty<string> AwaitedProperty = new("AwaitedInventory");
 
-    private readonly int _finished = scope.Preview is null ? scope.Context.GetProperty<int>(FinishedProperty) : 0;
+    private readonly int _finished = scope.Preview is null ? scope.Context.Get(FinishedProperty) : 0;
     private readonly ClusterObjects _objects = new(scope, api);
     private readonly List<ApplicationSpec> _entries = ApplicationRules.InOrder(scope.Plan.Spec);
     private readonly Dictionary<string, List<JsonObject>> _manifests = new(StringComparer.Ordinal);
@@ -29,7 +29,7 @@ internal sealed class ApplicationSync(ClusterScope scope, KubernetesApi api, IRe
     /// <summary>Most attempts find the same rollout unfinished, and need no look at the other entries.</summary>
     private static async Task KeepWaitingAsync(ClusterScope scope, KubernetesApi api)
     {
-        if (scope.Preview is not null || scope.Context.GetProperty<string>(AwaitedProperty) is not { } path)
+        if (scope.Preview is not null || scope.Context.Get(AwaitedProperty) is not { } path)
             return;
         if (await Inventory.FindAsync(api, path, scope.CancellationToken) is { IsReady: false } awaited)
             await NamingAsync(awaited, new(scope), () => Rollouts.WaitAsync(scope, new(scope, api), awaited.Objects));
@@ -94,7 +94,7 @@ internal sealed class ApplicationSync(ClusterScope scope, KubernetesApi api, IRe
             await NamingAsync(inventory, secrets, () => SyncAsync(entry, inventory, secrets, owners));
             if (scope.Preview is null && position >= _finished)
             {
-                scope.Context.SetProperty(FinishedProperty, position + 1);
+                scope.Context.Set(FinishedProperty, position + 1);
                 DurableActivity.RenewDeadline(scope.Context);
             }
         }
@@ -106,16 +106,20 @@ internal sealed class ApplicationSync(ClusterScope scope, KubernetesApi api, IRe
         {
             await step();
         }
+        catch (NotYetException wait)
+        {
+            throw new NotYetException(CauseOf(wait.Progress.Cause), MessageOf(wait));
+        }
         catch (MasterplanException fault)
         {
-            // The messages of Helm and of the API server may quote a secret, so the fault is not kept as the inner exception.
-            var message = $"{(inventory.IsChart ? "Chart" : "Manifest")} '{inventory.Name}': {secrets.Hide(fault.Message)}";
-            var cause = fault.Cause is Cause.OfNode or Cause.ApiUnavailable ? fault.Cause : new Cause.ApplicationFails();
-            if (fault is NotYetException)
-                throw new NotYetException(cause, message);
-
-            throw new ApplicationFailedException(message, fault.IsTransient) { Cause = cause };
+            throw new ApplicationFailedException(MessageOf(fault), fault.IsTransient) { Cause = CauseOf(fault.Cause) };
         }
+
+        // The messages of Helm and of the API server may quote a secret, so the fault is not kept as the inner exception.
+        string MessageOf(Exception fault) =>
+            $"{(inventory.IsChart ? "Chart" : "Manifest")} '{inventory.Name}': {secrets.Hide(fault.Message)}";
+
+        static Cause CauseOf(Cause? known) => known is Cause.OfNode or Cause.ApiUnavailable ? known : new Cause.ApplicationFails();
     }
 
     private Inventory InventoryOf(ApplicationSpec entry) => inventories.FirstOrDefault(held => held.IsOf(entry))
@@ -182,7 +186,7 @@ internal sealed class ApplicationSync(ClusterScope scope, KubernetesApi api, IRe
             }
             else if (!inventory.IsReady && waits)
             {
-                scope.Context.SetProperty(AwaitedProperty, inventory.Path);
+                scope.Context.Set(AwaitedProperty, inventory.Path);
                 await Rollouts.WaitAsync(scope, _objects, wanted);
             }
 

@@ -15,7 +15,7 @@ internal sealed class Helm(ClusterScope scope, Inventory chart)
     private const string Folder = "/run/masterplan-helm";
     private const string Source = "source";
     private const string TakeOwnership = "--take-ownership";
-    private const string FailuresProperty = "HelmFailures";
+    private static readonly JsonProperty<int> FailuresProperty = new("HelmFailures");
     private const int MostFailures = 3;
     private const int LongestError = 1500;
     private const int Busy = 75;
@@ -35,7 +35,7 @@ internal sealed class Helm(ClusterScope scope, Inventory chart)
     public async Task<List<JsonObject>> RenderAsync(ChartSpec spec, JsonObject values, bool isFirst)
     {
         // A dry run must not change the count of the installation's failures.
-        var failures = scope.Context.GetProperty<string>(FailuresProperty) ?? "0";
+        var failures = scope.Context.Get(FailuresProperty);
         var output = "{}";
         try
         {
@@ -46,7 +46,7 @@ internal sealed class Helm(ClusterScope scope, Inventory chart)
             // A dry run skips the chart's folder crds, and then lacks those kinds. The installation reports every other fault.
         }
 
-        scope.Context.SetProperty(FailuresProperty, failures);
+        scope.Context.Set(FailuresProperty, failures);
 
         // The client of OCI registries prints what it has pulled.
         var json = output.Split('\n').Last(line => line.StartsWith('{'));
@@ -143,9 +143,9 @@ internal sealed class Helm(ClusterScope scope, Inventory chart)
     /// <summary>Helm has one exit code for a broken chart and for a repository that is down, so it gets a few attempts.</summary>
     private void Judge(INode node, CommandResult result)
     {
-        var before = scope.Context.GetProperty<string>(FailuresProperty) ?? "0";
-        var failures = result.Succeeded ? 0 : int.Parse(before, CultureInfo.InvariantCulture) + 1;
-        scope.Context.SetProperty(FailuresProperty, $"{failures % MostFailures}");
+        var before = scope.Context.Get(FailuresProperty);
+        var failures = result.Succeeded ? 0 : before + 1;
+        scope.Context.Set(FailuresProperty, failures % MostFailures);
         if (result.Succeeded)
             return;
         // Before it is shortened, because a part of a secret would not be recognized.

@@ -3,6 +3,7 @@ using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale.ElasticIps;
 using Masterplan.Exoscale.Instances;
 
@@ -11,7 +12,7 @@ namespace Masterplan.Activities.Kubernetes.Ingress;
 /// <summary>The managed elastic IP in front of the workers' ports 80 and 443.</summary>
 internal static class IngressAddress
 {
-    private const string DetachedAt = "IngressDetachedAt";
+    private static readonly StepProperty<string> DetachedAt = new("IngressDetachedAt");
 
     /// <summary>For two health checks of a new worker, and for the last requests of one that leaves.</summary>
     public static readonly TimeSpan Grace = TimeSpan.FromSeconds(15);
@@ -27,10 +28,10 @@ internal static class IngressAddress
         return ours.FirstOrDefault(ip => $"{ip.Id}" == id) ?? ours.FirstOrDefault(ip => ip.Description == scope.Plan.IngressIpDescription);
     }
 
-    public static async Task<CloudStep> ReserveAsync(ClusterScope scope)
+    public static async Task<Progress> ReserveAsync(ClusterScope scope)
     {
         if (!scope.Plan.Spec.AddOns.IngressElasticIp)
-            return CloudStep.Settled;
+            return Progress.Done;
 
         var name = scope.Plan.IngressIpDescription;
         if (await FindAsync(scope) is not { } found)
@@ -38,65 +39,65 @@ internal static class IngressAddress
             if (await EntryAsync(scope) is { Address: { } lost })
                 scope.Warn($"The elastic IP {lost} was deleted, so ingress gets a new address. Change DNS.");
             var desired = new NewElasticIp { Description = name, Labels = Labels.Of(scope), Healthcheck = CheckOf(scope) };
-            return await CloudStep.CreateAsync(
+            return await CloudOrders.CreateAsync(
                 scope, name, Change.Of(Verbs.Reserve, Subjects.ElasticIp, Subjects.OfIngress),
                 () => scope.Cloud.ElasticIps.CreateAsync(desired, scope.CancellationToken));
         }
 
         if (found.Ip is not { Length: > 0 })
-            return CloudStep.Waiting("The elastic IP of ingress has no address yet");
+            return CloudOrders.Wait("The elastic IP of ingress has no address yet");
         await scope.RecordAsync(ResourceKinds.ElasticIp, name, $"{found.Id}", found.Ip);
 
         // Only Traefik answers the HTTP check. So that check ends before a move, and begins after it.
-        return IsTraefik(scope) ? CloudStep.Settled : await CorrectCheckAsync(scope, found);
+        return IsTraefik(scope) ? Progress.Done : await CorrectCheckAsync(scope, found);
     }
 
     public static bool IsTraefik(ClusterScope scope) => scope.Plan.Spec.AddOns.Ingress == IngressRules.Traefik;
 
-    public static async Task<CloudStep> CorrectCheckAsync(ClusterScope scope, ElasticIp ip)
+    public static async Task<Progress> CorrectCheckAsync(ClusterScope scope, ElasticIp ip)
     {
         var check = CheckOf(scope);
         if (ip.Healthcheck is not { } found || (found.Mode, found.Port, check.Uri ?? found.Uri) == (check.Mode, check.Port, found.Uri))
-            return CloudStep.Settled;
-        return await CloudStep.ChangeAsync(
+            return Progress.Done;
+        return await CloudOrders.ChangeAsync(
             scope, Change.Of(Verbs.Change, Subjects.HealthCheck, Subjects.OfIngress),
             () => scope.Cloud.ElasticIps.ChangeHealthCheckAsync(ip.Id, check, scope.CancellationToken));
     }
 
     /// <summary>Precedes the deletion of a worker, which the health check would notice only after requests have failed.</summary>
-    public static async Task<CloudStep> WithdrawAsync(ClusterScope scope, string node, Guid? instance)
+    public static async Task<Progress> WithdrawAsync(ClusterScope scope, string node, Guid? instance)
     {
         if (!scope.Plan.Spec.AddOns.IngressElasticIp || await EntryAsync(scope) is not { ResourceId: { } id })
-            return CloudStep.Settled;
+            return Progress.Done;
 
         var found = instance is null ? null : await scope.Cloud.Instances.FindAsync(instance.Value, scope.CancellationToken);
         var isAssumed = scope.Preview?.Part<AssumedAttachments>().Nodes.Remove(node) == true;
         if (isAssumed || (found is { IsLeaving: false } && found.Has(Guid.Parse(id))))
         {
-            scope.Context.SetProperty(DetachedAt, "");
+            scope.Context.Set(DetachedAt, "");
             return await DetachAsync(scope, Guid.Parse(id), [found ?? new() { Name = node }]);
         }
 
-        return IsInGrace(scope, DetachedAt) ? CloudStep.Waiting($"Worker '{node}' answers its last requests") : CloudStep.Settled;
+        return IsInGrace(scope, DetachedAt) ? CloudOrders.Wait($"Worker '{node}' answers its last requests") : Progress.Done;
     }
 
-    public static Task<CloudStep> DetachAsync(ClusterScope scope, Guid ip, IReadOnlyList<Instance> workers) =>
-        CloudStep.ChangeAllAsync(scope, workers,
+    public static Task<Progress> DetachAsync(ClusterScope scope, Guid ip, IReadOnlyList<Instance> workers) =>
+        CloudOrders.ChangeAllAsync(scope, workers,
             worker => scope.Cloud.ElasticIps.DetachAsync(ip, worker.Id, scope.CancellationToken),
             worker => Change.Of(Verbs.Detach, Subjects.ElasticIp, Subjects.OfIngress, worker.Name));
 
     public static bool Has(this Instance instance, Guid ip) => instance.ElasticIps.Any(attached => attached.Id == ip);
 
     /// <summary>The grace begins at the first call after the step has set the property to an empty string.</summary>
-    public static bool IsInGrace(ClusterScope scope, string property)
+    public static bool IsInGrace(ClusterScope scope, StepProperty<string> property)
     {
-        if (scope.Preview is not null || scope.Context.GetProperty<string>(property) is not { } began)
+        if (scope.Preview is not null || scope.Context.Get(property) is not { } began)
             return false;
 
         var now = scope.Clock.GetUtcNow().ToUnixTimeMilliseconds();
         if (began.Length > 0)
             return now - long.Parse(began, CultureInfo.InvariantCulture) < scope.Tempo.ToReal(Grace).TotalMilliseconds;
-        scope.Context.SetProperty(property, $"{now}");
+        scope.Context.Set(property, $"{now}");
         return true;
     }
 

@@ -3,6 +3,7 @@ using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale.ElasticIps;
 using Masterplan.Exoscale.Instances;
 
@@ -13,15 +14,15 @@ namespace Masterplan.Activities.Kubernetes.Ingress;
     DisplayName = "Publish ingress")]
 public sealed class PublishIngress : CloudActivity, IPreviewed
 {
-    private const string ServingSince = "ServingSince";
+    private static readonly StepProperty<string> ServingSince = new("ServingSince");
 
     /// <summary>A repair must not wait for good. The health check keeps requests from a worker that cannot serve them.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
-    private protected override async Task<CloudStep> NextAsync(ClusterScope scope)
+    private protected override async Task<Progress> NextAsync(ClusterScope scope)
     {
         if (await IngressAddress.EntryAsync(scope) is null)
-            return CloudStep.Settled;
+            return Progress.Done;
 
         var ip = await IngressAddress.FindAsync(scope);
         if (!scope.Plan.Spec.AddOns.IngressElasticIp)
@@ -29,24 +30,22 @@ public sealed class PublishIngress : CloudActivity, IPreviewed
         if (ip is null)
         {
             scope.Warn($"The elastic IP of ingress was deleted. `masterplan bootstrap {scope.Cluster}` reserves a new one.");
-            return CloudStep.Settled;
+            return Progress.Done;
         }
 
-        if (await AttachAsync(scope, ip.Id) is { IsSettled: false } attaching)
+        if (await AttachAsync(scope, ip.Id) is { IsDone: false } attaching)
             return attaching;
-        if (await HasTraefikAsync(scope) && await IngressAddress.CorrectCheckAsync(scope, ip) is { IsSettled: false } correcting)
+        if (await HasTraefikAsync(scope) && await IngressAddress.CorrectCheckAsync(scope, ip) is { IsDone: false } correcting)
             return correcting;
         return await WaitAsync(scope);
     }
-
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     /// <summary>After a cancelled move, the spec names Traefik while NGINX still serves.</summary>
     private static async Task<bool> HasTraefikAsync(ClusterScope scope) =>
         IngressAddress.IsTraefik(scope)
         && (scope.Preview is not null || !await IngressHandover.HasNginxThePortsAsync(scope, await scope.AnyApiServerAsync()));
 
-    private static async Task<CloudStep> AttachAsync(ClusterScope scope, Guid ip)
+    private static async Task<Progress> AttachAsync(ClusterScope scope, Guid ip)
     {
         var configured = (await scope.NodesAsync()).Where(row => row.ConfiguredAt is not null).Select(row => row.Name).ToHashSet();
         var assumed = scope.Preview?.Part<AssumedAttachments>().Nodes;
@@ -55,28 +54,28 @@ public sealed class PublishIngress : CloudActivity, IPreviewed
             .Where(worker => assumed?.Add(worker.Name) ?? configured.Contains(worker.Name))
             .ToList();
         if (missing.Count > 0 && scope.Preview is null)
-            scope.Context.SetProperty(ServingSince, "");
+            scope.Context.Set(ServingSince, "");
 
-        return await CloudStep.ChangeAllAsync(scope, missing,
+        return await CloudOrders.ChangeAllAsync(scope, missing,
             worker => scope.Cloud.ElasticIps.AttachAsync(ip, worker.Id, scope.CancellationToken),
             worker => Change.Of(Verbs.Attach, Subjects.ElasticIp, Subjects.OfIngress, worker.Name));
     }
 
     /// <summary>The next step may take another worker away.</summary>
-    private static async Task<CloudStep> WaitAsync(ClusterScope scope)
+    private static async Task<Progress> WaitAsync(ClusterScope scope)
     {
-        if (scope.Context.GetProperty<string>(ServingSince) is "" && IngressAddress.IsTraefik(scope)
+        if (scope.Context.Get(ServingSince) is "" && IngressAddress.IsTraefik(scope)
             && await TraefikAddOn.StartingAsync(scope, await scope.AnyApiServerAsync()) is { } starting)
         {
             if (Spent(scope.Context) < Patience)
-                return CloudStep.Waiting(starting);
+                return CloudOrders.Wait(starting);
             scope.Warn($"{starting}. The elastic IP sends no requests there until it is.");
         }
 
-        return IngressAddress.IsInGrace(scope, ServingSince) ? CloudStep.Waiting("Exoscale checks the new workers") : CloudStep.Settled;
+        return IngressAddress.IsInGrace(scope, ServingSince) ? CloudOrders.Wait("Exoscale checks the new workers") : Progress.Done;
     }
 
-    private static async Task<CloudStep> ReleaseAsync(ClusterScope scope, ElasticIp? ip)
+    private static async Task<Progress> ReleaseAsync(ClusterScope scope, ElasticIp? ip)
     {
         if (ip is not null)
         {
@@ -84,18 +83,18 @@ public sealed class PublishIngress : CloudActivity, IPreviewed
             await DataLoss.OfResource("Release the address of ingress", loss).ConfirmAsync(scope);
 
             var holders = (await WorkersAsync(scope)).Where(worker => worker.Has(ip.Id));
-            if (await IngressAddress.DetachAsync(scope, ip.Id, [.. holders]) is { IsSettled: false } detaching)
+            if (await IngressAddress.DetachAsync(scope, ip.Id, [.. holders]) is { IsDone: false } detaching)
                 return detaching;
 
-            var releasing = await CloudStep.ChangeAsync(
+            var releasing = await CloudOrders.ChangeAsync(
                 scope, Change.Of(Verbs.Release, Subjects.ElasticIp, Subjects.OfIngress),
                 () => scope.Cloud.ElasticIps.DeleteAsync(ip.Id, scope.CancellationToken));
-            if (!releasing.IsSettled)
+            if (!releasing.IsDone)
                 return releasing;
         }
 
         await scope.ForgetAsync(ResourceKinds.ElasticIp, scope.Plan.IngressIpDescription);
-        return CloudStep.Settled;
+        return Progress.Done;
     }
 
     /// <summary>Those with a public address. Lists do not show which elastic IPs an instance has.</summary>

@@ -15,7 +15,7 @@ namespace Masterplan.Activities.Kubernetes.Ingress;
     DisplayName = "Publish services")]
 public sealed class PublishServices : CloudActivity, IPreviewed
 {
-    private protected override Task<CloudStep> NextAsync(ClusterScope scope) => AdvanceAsync(scope);
+    private protected override Task<Progress> NextAsync(ClusterScope scope) => AdvanceAsync(scope);
 
     /// <summary>The manifests of the same run may bring Services, and those are younger than all present ones.</summary>
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
@@ -38,17 +38,17 @@ public sealed class PublishServices : CloudActivity, IPreviewed
             scope.Warn($"Service '{service.Id}' gets no address: {service.Refusal}");
     }
 
-    private static async Task<CloudStep> AdvanceAsync(ClusterScope scope)
+    private static async Task<Progress> AdvanceAsync(ClusterScope scope)
     {
         var api = await scope.AnyApiServerAsync();
         var services = await ExposedServices.ListAsync(api, scope.CancellationToken);
         var decided = await WithinQuotaAsync(
             scope, ExposedServices.Decide(scope.Plan, services), await ElasticIpsAsync(scope));
         var published = decided.Where(service => service.Refusal is null).ToList();
-        if (await ReleaseAsync(scope, decided) is { IsSettled: false } release)
+        if (await ReleaseAsync(scope, decided) is { IsDone: false } release)
             return release;
         foreach (var next in new[] { ReserveAllAsync, OpenPortsAsync, AttachAsync })
-            if (await next(scope, published) is { IsSettled: false } step)
+            if (await next(scope, published) is { IsDone: false } step)
                 return step;
         var workers = ExposedServices.WorkerAddresses(await scope.HeldAsync(), scope.Plan);
         var reserved = await ElasticIpsAsync(scope);
@@ -65,7 +65,7 @@ public sealed class PublishServices : CloudActivity, IPreviewed
 
         if (scope.Preview is null || !FutureCluster.Now(scope).Changes("Service"))
             WarnOfRefusals(scope, decided);
-        return CloudStep.Settled;
+        return Progress.Done;
     }
 
     private static async Task<IReadOnlyList<ElasticIp>> ElasticIpsAsync(ClusterScope scope) =>
@@ -97,24 +97,24 @@ public sealed class PublishServices : CloudActivity, IPreviewed
             : service)];
     }
 
-    private static async Task<CloudStep> ReleaseAsync(
+    private static async Task<Progress> ReleaseAsync(
         ClusterScope scope, IReadOnlyList<ExposedService> decided)
     {
         var wanted = decided
             .Select(service => scope.Plan.ServiceIpPrefix + service.Id)
             .ToHashSet(StringComparer.Ordinal);
         var surplus = (await ElasticIpsAsync(scope)).Where(ip => !wanted.Remove(ip.Description!)).ToList();
-        if (surplus.Count > 0 && await ReleaseAsync(scope, surplus) is { IsSettled: false } releasing)
+        if (surplus.Count > 0 && await ReleaseAsync(scope, surplus) is { IsDone: false } releasing)
             return releasing;
         foreach (var entry in (await scope.HeldAsync())
             .Where(entry => entry.Kind == ResourceKinds.ElasticIp
                 && entry.Name.StartsWith(scope.Plan.ServiceIpPrefix, StringComparison.Ordinal)))
             if (decided.All(service => scope.Plan.ServiceIpPrefix + service.Id != entry.Name))
                 await scope.ForgetAsync(entry.Kind, entry.Name);
-        return CloudStep.Settled;
+        return Progress.Done;
     }
 
-    private static async Task<CloudStep> ReleaseAsync(ClusterScope scope, List<ElasticIp> surplus)
+    private static async Task<Progress> ReleaseAsync(ClusterScope scope, List<ElasticIp> surplus)
     {
         foreach (var ip in surplus)
             scope.Preview?.Losses.Enqueue(
@@ -122,21 +122,21 @@ public sealed class PublishServices : CloudActivity, IPreviewed
         var held = (await WorkersAsync(scope))
             .SelectMany(worker => surplus.Where(ip => worker.ElasticIps.Any(held => held.Id == ip.Id))
                 .Select(ip => (Ip: ip, Worker: worker))).ToList();
-        var detaching = await CloudStep.ChangeAllAsync(scope, held,
+        var detaching = await CloudOrders.ChangeAllAsync(scope, held,
             pair => scope.Cloud.ElasticIps.DetachAsync(pair.Ip.Id, pair.Worker.Id, scope.CancellationToken),
             pair => Change.Of(
                 Verbs.Detach, Subjects.ElasticIp, ServiceOf(scope, pair.Ip), pair.Worker.Name,
                 detail: pair.Ip.Ip));
-        if (!detaching.IsSettled)
+        if (!detaching.IsDone)
             return detaching;
-        return await CloudStep.ChangeAllAsync(
+        return await CloudOrders.ChangeAllAsync(
             scope,
             surplus,
             ip => scope.Cloud.ElasticIps.DeleteAsync(ip.Id, scope.CancellationToken),
             ip => Change.Of(Verbs.Release, Subjects.ElasticIp, ServiceOf(scope, ip), detail: ip.Ip));
     }
 
-    private static async Task<CloudStep> ReserveAllAsync(
+    private static async Task<Progress> ReserveAllAsync(
         ClusterScope scope, IReadOnlyList<ExposedService> published)
     {
         var reserved = await ElasticIpsAsync(scope);
@@ -144,14 +144,14 @@ public sealed class PublishServices : CloudActivity, IPreviewed
         foreach (var service in published)
         {
             var step = await ReserveAsync(scope, service, elasticIps.GetValueOrDefault(service.Id));
-            if (!step.IsSettled)
+            if (!step.IsDone)
                 return step;
         }
 
-        return CloudStep.Settled;
+        return Progress.Done;
     }
 
-    private static async Task<CloudStep> ReserveAsync(
+    private static async Task<Progress> ReserveAsync(
         ClusterScope scope, ExposedService service, ElasticIp? ip)
     {
         var name = scope.Plan.ServiceIpPrefix + service.Id;
@@ -166,7 +166,7 @@ public sealed class PublishServices : CloudActivity, IPreviewed
         };
         if (ip is null)
         {
-            return await CloudStep.CreateAsync(
+            return await CloudOrders.CreateAsync(
                 scope, name, Change.Of(Verbs.Reserve, Subjects.ElasticIp, service.Id),
                 () => scope.Cloud.ElasticIps.CreateAsync(
                     new() { Description = name, Labels = Labels.Of(scope), Healthcheck = check },
@@ -174,22 +174,22 @@ public sealed class PublishServices : CloudActivity, IPreviewed
         }
 
         if (ip.Ip is not { Length: > 0 })
-            return CloudStep.Waiting($"The elastic IP of Service '{service.Id}' has no address yet");
+            return CloudOrders.Wait($"The elastic IP of Service '{service.Id}' has no address yet");
         await scope.RecordAsync(ResourceKinds.ElasticIp, name, ip.Id.ToString(), ip.Ip);
         if (ip.Healthcheck?.Port == check.Port)
-            return CloudStep.Settled;
-        return await CloudStep.ChangeAsync(
+            return Progress.Done;
+        return await CloudOrders.ChangeAsync(
             scope, Change.Of(Verbs.Change, Subjects.HealthCheck, service.Id, detail: ip.Ip),
             () => scope.Cloud.ElasticIps.ChangeHealthCheckAsync(ip.Id, check, scope.CancellationToken));
     }
 
     /// <summary>Exoscale's health checks come from its own addresses, so the ports are open to all.</summary>
-    private static async Task<CloudStep> OpenPortsAsync(
+    private static async Task<Progress> OpenPortsAsync(
         ClusterScope scope, IReadOnlyList<ExposedService> published)
     {
         var planned = SecurityGroupLookup.Planned(scope.Plan, ClusterPlan.Word(NodeRole.Worker));
         if (await SecurityGroupLookup.FindWithRulesAsync(scope, planned.Name) is not { } group)
-            return CloudStep.Settled;
+            return Progress.Done;
         var rules = from service in published
                     from port in service.Ports
                     let parts = port.Split('/')
@@ -204,22 +204,22 @@ public sealed class PublishServices : CloudActivity, IPreviewed
                         "0.0.0.0/0");
         var (missing, surplus) = SecurityRules.Compare(planned with { Rules = [.. rules] },
             [.. group.Rules.Where(SecurityRules.IsOfService)]);
-        return await SecurityGroupLookup.AddAsync(scope, group, missing) is { IsSettled: false } adding
+        return await SecurityGroupLookup.AddAsync(scope, group, missing) is { IsDone: false } adding
             ? adding
             : await SecurityGroupLookup.RemoveAsync(scope, [.. surplus.Select(rule => (group, rule))]);
     }
 
-    private static async Task<CloudStep> AttachAsync(
+    private static async Task<Progress> AttachAsync(
         ClusterScope scope, IReadOnlyList<ExposedService> published)
     {
         if (published.Count == 0)
-            return CloudStep.Settled;
+            return Progress.Done;
         var elasticIps = await ElasticIpsAsync(scope);
         var missing = (await WorkersAsync(scope)).SelectMany(worker =>
             elasticIps
                 .Where(ip => worker.ElasticIps.All(held => held.Id != ip.Id))
                 .Select(ip => (Ip: ip, Worker: worker))).ToList();
-        return await CloudStep.ChangeAllAsync(scope, missing,
+        return await CloudOrders.ChangeAllAsync(scope, missing,
             pair => scope.Cloud.ElasticIps.AttachAsync(pair.Ip.Id, pair.Worker.Id, scope.CancellationToken),
             pair => Change.Of(Verbs.Attach, Subjects.ElasticIp, ServiceOf(scope, pair.Ip), pair.Worker.Name));
     }

@@ -101,9 +101,9 @@ internal sealed record ClusterMoment(ClusterPlan Plan)
     public ImmutableHashSet<string> Unknown { get; init; } = [];
 
     /// <summary>Passing troubles of nodes are over.</summary>
-    public bool IsSettled { get; init; }
+    public bool IsDone { get; init; }
 
-    public ClusterMoment Settled() => this with { IsSettled = true, Cordons = [] };
+    public ClusterMoment Settled() => this with { IsDone = true, Cordons = [] };
 
     public bool Knows(string space) => !Unknown.Contains(space) && !Unknown.Contains(Anywhere);
 

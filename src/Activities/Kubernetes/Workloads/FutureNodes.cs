@@ -72,7 +72,7 @@ internal sealed class FutureNodes(PresentCluster present, ClusterMoment moment)
     {
         var node = Named(live.Name());
         var hasReturned = moment.Cordons.TryGetValue(live.Name(), out var isCordoned) && !isCordoned;
-        var isWell = moment.IsSettled || hasReturned || moment.Labelled is not null;
+        var isWell = moment.IsDone || hasReturned || moment.Labelled is not null;
         var hasForeignCordon = live.IsCordoned() && live.GetAnnotation(Cordon.Annotation) is null;
         var taints = (live.Spec?.Taints ?? [])
             .Where(taint => !isWell || !HasPrefix(taint.Key, PassingTaints));

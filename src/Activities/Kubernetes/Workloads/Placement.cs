@@ -62,7 +62,7 @@ internal sealed class Placement
     public JsonObject? NamespaceNamed(string name) => _namespaces.GetValueOrDefault(name);
 
     /// <summary>A Job takes no room for good.</summary>
-    public bool HasFinished(PlacedPod pod) => _moment!.IsSettled && pod.Owner.Kind == "Job";
+    public bool HasFinished(PlacedPod pod) => _moment!.IsDone && pod.Owner.Kind == "Job";
 
     public bool IsOffered(string resource) =>
         _present.Nodes.Any(node => node.Status?.Allocatable?.ContainsKey(resource) == true);

@@ -8,7 +8,7 @@ namespace Masterplan.Activities.Nodes.Drains;
 /// <summary>The workloads that hold up a step. A skip of the step accepts them in this document.</summary>
 internal sealed record AwaitedWorkloads(string Document, IReadOnlyList<WorkloadId> Workloads)
 {
-    private const string Property = "AwaitedWorkloads";
+    private static readonly JsonProperty<AwaitedWorkloads> Property = new("AwaitedWorkloads");
     private const string SinceProperty = "ReplicaAwaitedSince";
 
     /// <summary>
@@ -16,18 +16,15 @@ internal sealed record AwaitedWorkloads(string Document, IReadOnlyList<WorkloadI
     /// </summary>
     private static readonly TimeSpan SlowStart = TimeSpan.FromMinutes(20);
 
-    public static AwaitedWorkloads? Of(ActivityExecutionContext context) =>
-        context.GetProperty<string>(Property) is [_, ..] json
-            ? JsonSerializer.Deserialize<AwaitedWorkloads>(json)
-            : null;
+    public static AwaitedWorkloads? Of(ActivityExecutionContext context) => context.Get(Property);
 
     public static void Note(ClusterScope scope, IReadOnlyList<WorkloadId> workloads)
     {
         var awaited = new AwaitedWorkloads(MovedWorkloads.DocumentOf(scope), workloads);
         if (workloads.Count > 0)
-            scope.Context.SetProperty(Property, JsonSerializer.Serialize(awaited));
+            scope.Context.Set(Property, awaited);
         else if (Of(scope.Context) is not null)
-            scope.Context.SetProperty(Property, "");
+            scope.Context.Set(Property, null);
     }
 
     /// <summary>

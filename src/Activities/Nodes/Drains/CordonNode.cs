@@ -20,7 +20,8 @@ public sealed class CordonNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrup
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
-        if (await HooksOfRemovalAsync(scope, name) is { } waiting)
+        var waiting = await HooksOfRemovalAsync(scope, name);
+        if (!waiting.IsDone)
             return waiting;
 
         var api = await scope.AnyApiServerAsync();
@@ -36,16 +37,16 @@ public sealed class CordonNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrup
     }
 
     /// <summary>A removal cordons all its workers before their turns, so their hooks begin here.</summary>
-    private static async Task<Progress?> HooksOfRemovalAsync(ClusterScope scope, string name)
+    private static async Task<Progress> HooksOfRemovalAsync(ClusterScope scope, string name)
     {
         if (scope.Plan.Spec.Hooks.Count == 0 || !(await scope.FootprintAsync()).Does(Duties.RemoveWorkers))
-            return null;
+            return Progress.Done;
 
         var hooks = new TurnHooks(scope, TurnHooks.Removal);
         if (scope.Preview is null)
             return await hooks.BeforeAsync(name);
 
         await hooks.PreviewAsync(name, HookPhase.Before);
-        return null;
+        return Progress.Done;
     }
 }

@@ -72,15 +72,15 @@ internal static class DiskData
     /// <summary>Warns of each loss once in a turn. After a new one, the step must wait until the warning is stored.</summary>
     public static bool Announce(ActivityExecutionContext context, IEnumerable<Loss> losses)
     {
-        const string Property = "NamedLosses";
+        var property = new StepProperty<string>("NamedLosses");
         var owner = Turn.Around(context).FirstOrDefault() ?? context;
-        var named = (owner.GetProperty<string>(Property) ?? "").Split('\n');
+        var named = (owner.Get(property) ?? "").Split('\n');
         var further = losses.Select(loss => loss.Text).Except(named).ToList();
         if (further.Count == 0)
             return false;
 
         further.ForEach(loss => context.AddExecutionLogEntry("Warning", loss));
-        owner.SetProperty(Property, string.Join('\n', named.Concat(further)));
+        owner.Set(property, string.Join('\n', named.Concat(further)));
         return true;
     }
 

@@ -11,7 +11,7 @@ namespace Masterplan.Activities.Nodes.Drains;
 /// <summary>Every drain reserves its node here, so that no workflow drains more nodes than allowed.</summary>
 internal sealed class DrainAdmission(ClusterScope scope, KubernetesApi api, V1Node node)
 {
-    private const string AdmittedProperty = "Admitted";
+    private static readonly StepProperty<bool> AdmittedProperty = new("Admitted");
 
     /// <summary>A reservation without its cordon ends after this time, in case its run was cancelled.</summary>
     private static readonly TimeSpan Reservation = TimeSpan.FromMinutes(5);
@@ -22,7 +22,7 @@ internal sealed class DrainAdmission(ClusterScope scope, KubernetesApi api, V1No
     /// <summary>Done if the drain may begin, or has begun. Without an API server, a rollback must still proceed.</summary>
     public static async Task<Progress> WaitAsync(ClusterScope scope, string name)
     {
-        if (scope.Context.GetProperty<bool>(AdmittedProperty))
+        if (scope.Context.Get(AdmittedProperty))
             return Progress.Done;
         if (await scope.FindApiServerAsync() is not { } api)
             return Progress.Done;
@@ -33,7 +33,7 @@ internal sealed class DrainAdmission(ClusterScope scope, KubernetesApi api, V1No
         if (await new DrainAdmission(scope, api, node).ReserveAsync() is { } refusal)
             return Progress.NotYet(new Cause.RunInTheWay(), refusal);
 
-        scope.Context.SetProperty(AdmittedProperty, true);
+        scope.Context.Set(AdmittedProperty, true);
         return Progress.Done;
     }
 

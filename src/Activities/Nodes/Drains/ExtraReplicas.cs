@@ -4,13 +4,13 @@ using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.Marks;
 using Masterplan.Activities.Kubernetes.Workloads;
 using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Nodes.Drains;
 
 /// <summary>One attempt of one drain: holds back a Deployment's pods until another replica serves, and adds one if there is none.</summary>
 internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Node node, LastReplicas last)
 {
-    private const string GivenUpProperty = "ReplicaGivenUp";
 
     private readonly DrainRecords _records = scope.Service<DrainRecords>();
     private readonly string _name = node.Name();
@@ -238,7 +238,7 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
             throw objection;
 
         AwaitedWorkloads.TimerOf(scope.Context, workload.Id).Reset();
-        scope.Context.SetProperty($"{GivenUpProperty} {workload.Id}", _name);
+        scope.Context.Set(GivenUpAt(workload.Id), _name);
         scope.Warn($"No other replica of {workload.Id} was ready after {minutes} min{Cause(workload)}. "
             + $"The drain of '{_name}' continues without one.");
 
@@ -246,8 +246,9 @@ internal sealed class ExtraReplicas(ClusterScope scope, KubernetesApi api, V1Nod
         return Awaited(workload);
     }
 
-    private bool IsGivenUp(WorkloadId id) =>
-        scope.Context.GetProperty<string>($"{GivenUpProperty} {id}") is not null;
+    private bool IsGivenUp(WorkloadId id) => scope.Context.Get(GivenUpAt(id)) is not null;
+
+    private static StepProperty<string> GivenUpAt(WorkloadId id) => new($"ReplicaGivenUp {id}");
 
     private string Awaited(Workload workload) =>
         $"{workload.Id} waits for a ready replica on another node{Cause(workload)}";

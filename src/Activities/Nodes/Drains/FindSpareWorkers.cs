@@ -23,6 +23,4 @@ public sealed class FindSpareWorkers : ClusterActivity, IPreviewed
         scope.Context.Set(Spares, names.Where(name => scope.Plan.SpareCalled(name) is not null).ToList());
         return Progress.Done;
     }
-
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 }

@@ -13,8 +13,8 @@ namespace Masterplan.Activities.Nodes.Drains;
 /// </summary>
 internal static class NodeDrain
 {
-    private const string FoundProperty = "FoundPods";
-    private const string ReportedProperty = "StayingReported";
+    private static readonly JsonProperty<HashSet<string>> FoundProperty = new("FoundPods");
+    private static readonly StepProperty<bool> ReportedProperty = new("StayingReported");
     private const int MostNamed = 3;
     private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(200);
 
@@ -41,23 +41,25 @@ internal static class NodeDrain
         var name = node.Metadata.Name;
         var pods = DrainPlan.Leaving(await api.PodsOnAsync(name, scope.CancellationToken));
         await PendingDrain.SteerAsync(scope, api, node);
-        if (await BeginAsync(scope, api, name, pods, forGood) is { } announcing)
+        var announcing = await BeginAsync(scope, api, name, pods, forGood);
+        if (!announcing.IsDone)
             return announcing;
 
         var due = forGood ? pods : await SparedReplicas.ExceptAsync(scope, api, pods);
-        if (await EmptyAsync(scope, api, node, due, forGood) is { } evicting)
+        var evicting = await EmptyAsync(scope, api, node, due, forGood);
+        if (!evicting.IsDone)
             return evicting;
 
         TurnDrain.Of(scope, name)?.NoteEnd(pods);
         return Progress.Done;
     }
 
-    public static bool HasBegun(ActivityExecutionContext context) => context.GetProperty<string>(FoundProperty) is [_, ..];
+    public static bool HasBegun(ActivityExecutionContext context) => context.Get(FoundProperty) is not null;
 
     /// <summary>The step's next drain evicts the pods that it finds then.</summary>
-    public static void ForgetPods(ActivityExecutionContext context) => context.SetProperty(FoundProperty, "");
+    public static void ForgetPods(ActivityExecutionContext context) => context.Set(FoundProperty, null);
 
-    private static async Task<Progress?> EmptyAsync(
+    private static async Task<Progress> EmptyAsync(
         ClusterScope scope, KubernetesApi api, V1Node node, IReadOnlyList<V1Pod> pods, bool forGood)
     {
         var name = node.Metadata.Name;
@@ -69,7 +71,7 @@ internal static class NodeDrain
         if (leaving.Count == 0)
         {
             ReportStaying(scope.Context, name, pods);
-            return null;
+            return Progress.Done;
         }
 
         var due = leaving
@@ -85,7 +87,7 @@ internal static class NodeDrain
         if (refusal is null && forGood && !node.IsReady())
         {
             await extras.AdvanceAsync([]);
-            return null;
+            return Progress.Done;
         }
 
         // The replacement of an evicted pod should be scaled away before it starts.
@@ -104,8 +106,7 @@ internal static class NodeDrain
 
     private static List<V1Pod> FoundAtStart(ActivityExecutionContext context, IEnumerable<V1Pod> pods)
     {
-        var noted = context.GetProperty<string>(FoundProperty)!;
-        var found = JsonSerializer.Deserialize<HashSet<string>>(noted)!;
+        var found = context.Get(FoundProperty)!;
         return [.. pods.Where(pod => found.Contains(Identity(pod)))];
     }
 
@@ -152,20 +153,20 @@ internal static class NodeDrain
     /// Notes the pods once.
     /// With losses, it returns a wait, so that the warnings are stored before the first eviction.
     /// </summary>
-    private static async Task<Progress?> BeginAsync(
+    private static async Task<Progress> BeginAsync(
         ClusterScope scope, KubernetesApi api, string node, IReadOnlyList<V1Pod> pods, bool forGood)
     {
         var context = scope.Context;
         if (HasBegun(context))
-            return null;
+            return Progress.Done;
 
         var losses = forGood
             ? await DiskData.LossesAsync(api, node, withFolders: true, scope.CancellationToken)
             : [];
         losses.AddRange(DrainPlan.LossItems(pods));
-        context.SetProperty(FoundProperty, JsonSerializer.Serialize(pods.Select(Identity)));
+        context.Set(FoundProperty, [.. pods.Select(Identity)]);
         if (!DiskData.Announce(context, losses))
-            return null;
+            return Progress.Done;
 
 
         var warnings = string.Join(' ', losses);
@@ -175,10 +176,10 @@ internal static class NodeDrain
     private static void ReportStaying(
         ActivityExecutionContext context, string node, IReadOnlyList<V1Pod> pods)
     {
-        if (pods.Count == 0 || context.GetProperty<bool>(ReportedProperty))
+        if (pods.Count == 0 || context.Get(ReportedProperty))
             return;
 
-        context.SetProperty(ReportedProperty, true);
+        context.Set(ReportedProperty, true);
         foreach (var pod in pods)
         {
             var warning = $"Pod '{pod.Namespace()}/{pod.Name()}' stays on '{node}', "

@@ -41,8 +41,6 @@ public sealed class PlanSpareWorkers : ClusterActivity, IPreviewed
         return Progress.Done;
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
-
     private static void Record(ClusterScope scope, IReadOnlyList<PlannedNode> spares)
     {
         foreach (var spare in spares)

@@ -18,6 +18,4 @@ public sealed class RemoveExtraReplicas : ClusterActivity, IPreviewed, IOnlyChan
 
         return Progress.Done;
     }
-
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 }

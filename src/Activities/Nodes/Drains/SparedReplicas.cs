@@ -13,14 +13,13 @@ namespace Masterplan.Activities.Nodes.Drains;
 /// </summary>
 internal static class SparedReplicas
 {
-    private const string Property = "SparedWorkloads";
+    private static readonly JsonProperty<List<WorkloadId>> Property = new("SparedWorkloads");
 
     /// <summary>Returns the pods that have to leave.</summary>
     public static async Task<IReadOnlyList<V1Pod>> ExceptAsync(
         ClusterScope scope, KubernetesApi api, IReadOnlyList<V1Pod> pods)
     {
-        var noted = scope.Context.GetProperty<string>(Property);
-        var spared = JsonSerializer.Deserialize<List<WorkloadId>>(noted ?? "[]")!;
+        var spared = scope.Context.Get(Property) ?? [];
         var serving = pods
             .Where(pod => pod.Metadata.DeletionTimestamp is null && Workload.IsReady(pod))
             .GroupBy(WorkloadId.Of)
@@ -36,7 +35,7 @@ internal static class SparedReplicas
                 continue;
 
             spared.Add(here.Key);
-            scope.Context.SetProperty(Property, JsonSerializer.Serialize(spared));
+            scope.Context.Set(Property, spared);
             scope.Warn($"{here.Key} stays on '{node}', because no other replica works ({obstacle}).");
         }
 

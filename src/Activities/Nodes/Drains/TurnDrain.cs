@@ -21,13 +21,13 @@ internal sealed class TurnDrain(ClusterScope scope, string node, OwedDrain owed,
 
     public bool IsForGood => owed.IsForGood;
 
-    public void NoteStart() => keeper.SetProperty(Turn.StayingKey, Unfinished);
+    public void NoteStart() => keeper.Set(Turn.StayingKey, Unfinished);
 
     /// <summary>A controller would bring an evicted pod back without end. Any other pod that has arrived needs another drain.</summary>
     public void NoteEnd(IEnumerable<V1Pod> left)
     {
         var staying = left.Where(pod => pod.GetController() is not null || pod.Metadata.DeletionTimestamp is not null);
-        keeper.SetProperty(Turn.StayingKey, string.Join(' ', staying.Select(pod => pod.Uid())));
+        keeper.Set(Turn.StayingKey, string.Join(' ', staying.Select(pod => pod.Uid())));
     }
 
     public async Task<Observed<DrainState>> ReadAsync(TimeSpan patience)

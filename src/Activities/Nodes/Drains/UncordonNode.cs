@@ -23,7 +23,7 @@ public sealed class UncordonNode : NodeActivity, IPreviewed, IOnlyChanges, IMayF
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
-        if (scope.Preview is null && await UnseenCommand.WaitAsync(scope, command => command.Node == name) is { } running)
+        if (scope.Preview is null && await UnseenCommand.WaitAsync(scope, command => command.Node == name) is { IsDone: false } running)
             return running;
 
         await UncordonAsync(scope, name, onlyOwn: OnlyOwn && scope.Preview is null);

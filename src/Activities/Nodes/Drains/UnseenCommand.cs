@@ -35,16 +35,17 @@ internal sealed record UnseenCommand(string Id, string Run, string Node, string?
         new UnseenCommand(id, scope.Run, node, machine) { IsCancelled = isCancelled }.Save(scope.Service<ReservationBook>(), scope.Cluster);
     }
 
-    /// <summary>Stops the cancelled commands, and forgets those that have ended. Null if none is left.</summary>
-    public static async Task<Progress?> WaitAsync(ClusterScope scope, Func<UnseenCommand, bool> matters)
+    /// <summary>Stops the cancelled commands, and forgets those that have ended. Done if none is left.</summary>
+    public static async Task<Progress> WaitAsync(ClusterScope scope, Func<UnseenCommand, bool> matters)
     {
-        Progress? waiting = null;
+        var waiting = Progress.Done;
         var reservations = scope.Service<ReservationBook>();
         foreach (var command in (await ListAsync(reservations, scope.Cluster, scope.CancellationToken)).Where(matters))
         {
             if (await command.WhyOpenAsync(scope) is { } reason)
             {
-                waiting ??= Progress.NotYet($"A command of run '{command.Run}' may still run on '{command.Node}': {reason}");
+                if (waiting.IsDone)
+                    waiting = Progress.NotYet($"A command of run '{command.Run}' may still run on '{command.Node}': {reason}");
                 continue;
             }
 

@@ -31,22 +31,12 @@ internal sealed class ProxyRestart(ClusterScope scope, INode node)
 
     private StepTimer Clearing => Timer("ProxyClearedSince");
 
-    private string UncheckedProperty => $"ProxyRestarted {node.Name}";
+    private StepProperty<bool> UncheckedProperty => new($"ProxyRestarted {node.Name}");
 
-    /// <summary>One step tries new settings on several workers side by side, so each access locks its context.</summary>
     private bool IsUnchecked
     {
-        get
-        {
-            lock (scope.Context)
-                return scope.Context.GetProperty<bool>(UncheckedProperty);
-        }
-
-        set
-        {
-            lock (scope.Context)
-                scope.Context.SetProperty(UncheckedProperty, value);
-        }
+        get => scope.Context.Get(UncheckedProperty);
+        set => scope.Context.Set(UncheckedProperty, value);
     }
 
     private Progress Starting => Progress.NotReady(node.Name, $"kube-proxy on '{node.Name}' is starting");

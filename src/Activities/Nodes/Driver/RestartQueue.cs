@@ -52,42 +52,42 @@ internal sealed class RestartQueue(ClusterScope scope)
     public List<string> Restarting() =>
         [.. from place in _reservations.Find<List<Place>>(_key) ?? [] where !IsSlow(place) select place.Node];
 
-    /// <summary>Null if the node has a place, or one is free. It asks no node.</summary>
-    public Progress? WaitForPlace(string node) => WaitAmong(Read(), node);
+    /// <summary>Done if the node has a place, or one is free. It asks no node.</summary>
+    public Progress WaitForPlace(string node) => WaitAmong(Read(), node);
 
-    /// <summary>Null once the node may restart. A node that is already broken needs no place.</summary>
-    public async Task<Progress?> EnterAsync(INode node)
+    /// <summary>Done once the node may restart. A node that is already broken needs no place.</summary>
+    public async Task<Progress> EnterAsync(INode node)
     {
         if (scope.Preview is not null)
-            return null;
+            return Progress.Done;
 
         // After a pause or a crash, the node's place has expired, and another node may have taken it.
         var hasPlace = PlaceOf(node)?.ExpiresAt > Now;
         if (!hasPlace && await FindStoppedAsync(node) is not null)
-            return null;
+            return Progress.Done;
         if (!hasPlace)
             await RequireEtcdAsync();
         return WaitAmong(Take(node.Name), node.Name);
     }
 
     /// <summary>
-    /// Null once the node's programs and these pods run. Urgent work and recoveries wait only briefly.
+    /// Done once the node's programs and these pods run. Urgent work and recoveries wait only briefly.
     /// </summary>
-    public async Task<Progress?> LeaveAsync(INode node, IReadOnlyList<StaticPod> pods, bool isUrgent = false)
+    public async Task<Progress> LeaveAsync(INode node, IReadOnlyList<StaticPod> pods, bool isUrgent = false)
     {
         if (scope.Preview is not null || PlaceOf(node) is not { } place)
-            return null;
+            return Progress.Done;
         var waiting = await WaitForProgramsAsync(node, pods);
-        if (waiting is not null && !await IsOverdueAsync(place, isUrgent))
+        if (!waiting.IsDone && !await IsOverdueAsync(place, isUrgent))
         {
             Take(node.Name, isRestarting: true);
             return waiting;
         }
 
         // The expired place of a node that has not returned holds up nobody, but warns the next one.
-        List<Place> left = waiting is null ? [] : [place with { ExpiresAt = Now }];
+        List<Place> left = waiting.IsDone ? [] : [place with { ExpiresAt = Now }];
         _reservations.Change<List<Place>>(_key, stored => [.. OfRun(stored).Where(other => other.Node != node.Name), .. left]);
-        return null;
+        return Progress.Done;
     }
 
     /// <summary>flanneld does not start without infra-etcd, so each further restart would fail as the last one has.</summary>
@@ -107,7 +107,7 @@ internal sealed class RestartQueue(ClusterScope scope)
 
     private bool IsSlow(Place place) => Now - place.TakenAt > scope.Tempo.ToReal(UsualRestart);
 
-    private async Task<Progress?> WaitForProgramsAsync(INode node, IReadOnlyList<StaticPod> pods)
+    private async Task<Progress> WaitForProgramsAsync(INode node, IReadOnlyList<StaticPod> pods)
     {
         // The first look protects crictl from a stopped containerd, and may still see an old process.
         var stopped = await FindStoppedAsync(node);
@@ -117,7 +117,7 @@ internal sealed class RestartQueue(ClusterScope scope)
             return start.IsDone ? await WaitForProgramsAsync(node, []) : start;
         }
 
-        return stopped is null ? null : Progress.NotReady(node.Name, $"{stopped} on '{node.Name}' is starting");
+        return stopped is null ? Progress.Done : Progress.NotReady(node.Name, $"{stopped} on '{node.Name}' is starting");
     }
 
     private async Task<string?> FindStoppedAsync(INode node)
@@ -144,11 +144,11 @@ internal sealed class RestartQueue(ClusterScope scope)
         return [.. places.Where(place => place.Node != node), own];
     });
 
-    private Progress? WaitAmong(List<Place> places, string node)
+    private Progress WaitAmong(List<Place> places, string node)
     {
         var held = places.FindAll(place => place.ExpiresAt > Now);
         if (held.Count < Width || held.Exists(place => place.Node == node))
-            return null;
+            return Progress.Done;
         var first = held.MinBy(place => place.TakenAt)!;
         return Progress.NotReady(first.Node, $"Node '{node}' waits until '{first.Node}' has restarted its programs");
     }

@@ -31,7 +31,8 @@ public sealed class NextNodeToReboot : ClusterActivity, IPreviewed
         var built = await NodeSurvey.BuiltAsync(scope);
         var nodes = built.Where(node => !busy.Contains(node.Name)).ToList();
         var survey = await SurveyAsync(scope, nodes);
-        if (survey.LookAgain(scope) is { } waiting)
+        var waiting = survey.LookAgain(scope);
+        if (!waiting.IsDone)
             return waiting;
 
         // A run that skips every node would succeed without having done anything.
@@ -65,8 +66,6 @@ public sealed class NextNodeToReboot : ClusterActivity, IPreviewed
 
         return Found(scope, "", NodeRole.Worker);
     }
-
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     private static void ReportLeft(ClusterScope scope, IEnumerable<PlannedNode> left, TimeSpan expected)
     {

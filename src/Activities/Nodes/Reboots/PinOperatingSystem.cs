@@ -27,11 +27,9 @@ public sealed class PinOperatingSystem : ClusterActivity, IPreviewed, IOnlyChang
         return await scope.OnEachAsync(scope.Plan.AllNodes.Where(node => !scope.IsAssumed(node.Name)), async node =>
         {
             await ConfigureAsync(scope, node);
-            return scope.Plan.Spec.OperatingSystem.Pinned ? await PinAsync(scope, node) : null;
+            return scope.Plan.Spec.OperatingSystem.Pinned ? await PinAsync(scope, node) : Progress.Done;
         });
     }
-
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     /// <summary>The version that waits for a reboot. Empty if the node does not name one.</summary>
     internal static async Task<string> NextVersionAsync(INode node, CancellationToken cancellationToken)
@@ -55,14 +53,14 @@ public sealed class PinOperatingSystem : ClusterActivity, IPreviewed, IOnlyChang
             await scope.UploadAsync(node, [wanted]);
     }
 
-    private static async Task<Progress?> PinAsync(ClusterScope scope, INode node)
+    private static async Task<Progress> PinAsync(ClusterScope scope, INode node)
     {
         var (pin, token) = (scope.Plan.Spec.OperatingSystem.Version, scope.CancellationToken);
         var release = (await node.RunAsync(new("cat", "/etc/os-release"), token)).Output;
         if (ValueOf(release, "ID") != "flatcar")
         {
             scope.Warn($"Node '{node.Name}' does not report Flatcar, so it does not get version {pin}.");
-            return null;
+            return Progress.Done;
         }
 
         var status = await node.MustRunAsync(token, "update_engine_client", "-status");
@@ -77,7 +75,7 @@ public sealed class PinOperatingSystem : ClusterActivity, IPreviewed, IOnlyChang
         var flags = await node.InspectAsync([RebootNode.Flag, Unwanted], token);
         var next = state == Idle && flags.Count == 0 ? running : ValueOf(status, "NEW_VERSION");
         if (next == pin)
-            return null;
+            return Progress.Done;
         if (System.Version.TryParse(running, out var current) && current > System.Version.Parse(pin))
             scope.Warn($"Node '{node.Name}' runs Flatcar {running}, and goes back to {pin}.");
 
@@ -88,7 +86,7 @@ public sealed class PinOperatingSystem : ClusterActivity, IPreviewed, IOnlyChang
                 await WithdrawUpdateAsync(node, token);
             await InstallAsync(node, pin, token);
         });
-        return null;
+        return Progress.Done;
     }
 
     /// <summary>flatcar-update refuses to work while another version waits.</summary>

@@ -21,7 +21,7 @@ public sealed class RebootNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrup
     public const string Flag = NodePaths.RebootRequired;
 
     private const string BootIdPath = "/proc/sys/kernel/random/boot_id";
-    private const string BootBefore = "BootBefore";
+    private static readonly StepProperty<string> BootBefore = new("BootBefore");
 
     /// <summary>The next reboot takes another Traefik away. But a broken one must not end all reboots.</summary>
     private static readonly TimeSpan IngressPatience = TimeSpan.FromMinutes(10);
@@ -42,17 +42,18 @@ public sealed class RebootNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrup
     public Output<string> Error { get; set; } = default!;
 
     /// <summary>While the cluster cannot do without this master, the step is a quorum check.</summary>
-    bool ISafeguard.IsGuarding(ActivityExecutionContext context) => context.GetProperty<bool>(IInterlock.IsNeededKey);
+    bool ISafeguard.IsGuarding(ActivityExecutionContext context) => context.Get(IInterlock.IsNeededKey);
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
-        if (await TakeRebootLock.MakeUpAsync(scope, name) is { } locked)
+        var locked = await TakeRebootLock.MakeUpAsync(scope, name);
+        if (!locked.IsDone)
             return locked;
 
         await using var node = await scope.OpenAsync(name);
         var boot = (await node.MustRunAsync(scope.CancellationToken, "cat", BootIdPath)).Trim();
         var hasUpdate = await NeedsRebootAsync(scope, node);
-        var isSameBoot = (scope.Context.GetProperty<string>(BootBefore) ?? boot) == boot;
+        var isSameBoot = (scope.Context.Get(BootBefore) ?? boot) == boot;
         if (hasUpdate || (scope.Context.Get(Force) && isSameBoot))
             return await RebootAsync(scope, node, boot, hasUpdate);
 
@@ -95,9 +96,9 @@ public sealed class RebootNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrup
     /// <summary>Stores the boot id first, so that a repeat knows whether the node has rebooted.</summary>
     private static async Task<Progress> RebootAsync(ClusterScope scope, INode node, string boot, bool hasUpdate)
     {
-        if (scope.Context.GetProperty<string>(BootBefore) is not { } before)
+        if (scope.Context.Get(BootBefore) is not { } before)
         {
-            scope.Context.SetProperty(BootBefore, boot);
+            scope.Context.Set(BootBefore, boot);
             return Progress.NotYet($"Node '{node.Name}' is about to reboot", TimeSpan.Zero);
         }
 

@@ -11,36 +11,36 @@ namespace Masterplan.Activities.Nodes.Reboots;
     DisplayName = "Take reboot lock")]
 public sealed class TakeRebootLock : NodeActivity, IPreviewed, IDisruptsNode, ISafeguard
 {
-    private const string TakesProperty = "TakesRebootLock";
+    private static readonly StepProperty<bool> TakesProperty = new("TakesRebootLock");
 
     protected override Task<Progress> AttemptAsync(ClusterScope scope, string name) => TryAsync(scope, name);
 
     Task IPreviewed.PreviewAsync(ClusterScope scope) =>
         scope.DescribeIfDrawnAsync($"Node '{NodeOf(scope)}' takes the reboot lock, so no other node reboots.");
 
-    /// <summary>Takes the lock for a turn whose branch has missed this step. Null once the run may reboot.</summary>
-    internal static async Task<Progress?> MakeUpAsync(ClusterScope scope, string name)
+    /// <summary>Takes the lock for a turn whose branch has missed this step. Done once the run may reboot.</summary>
+    internal static async Task<Progress> MakeUpAsync(ClusterScope scope, string name)
     {
         var isOwed = Turn.Around(scope.Context)
-            .Any(turn => Turn.IsOf(turn, scope.Cluster, name) && turn.GetProperty<bool>(Turn.RebootsKey));
+            .Any(turn => Turn.IsOf(turn, scope.Cluster, name) && turn.Get(Turn.RebootsKey));
         if (!isOwed)
-            return null;
+            return Progress.Done;
 
         // The reservation precedes the lock, so it must not pass for the lock at the next attempt.
-        if (!scope.Context.GetProperty<bool>(TakesProperty))
+        if (!scope.Context.Get(TakesProperty))
         {
             if ((await scope.NodeAsync(name)).RebootRun == scope.Run)
-                return null;
+                return Progress.Done;
 
-            scope.Context.SetProperty(TakesProperty, true);
+            scope.Context.Set(TakesProperty, true);
             return Progress.NotYet($"Node '{name}' needs the reboot lock", TimeSpan.Zero);
         }
 
         if (await TryAsync(scope, name) is { IsDone: false } waiting)
             return waiting;
 
-        scope.Context.SetProperty(TakesProperty, false);
-        return null;
+        scope.Context.Set(TakesProperty, false);
+        return Progress.Done;
     }
 
     private static async Task<Progress> TryAsync(ClusterScope scope, string name)

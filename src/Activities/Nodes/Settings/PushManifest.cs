@@ -35,13 +35,12 @@ public sealed class PushManifest : ClusterActivity, IPreviewed, IOnlyChanges
     {
         var manifest = scope.Context.Get(Manifest) ?? "";
         var node = NodeIn(scope);
-        if (node.Length == 0)
-            return AddOnInstaller.AdvanceAsync(scope, AddOn.Named(manifest));
+        var isStaticPod = node.Length > 0;
+        if (isStaticPod)
+            return ReplaceStaticPodsAsync(scope, node, manifest.Split(',', StringSplitOptions.TrimEntries));
 
-        return ReplaceStaticPodsAsync(scope, node, manifest.Split(',', StringSplitOptions.TrimEntries));
+        return AddOnInstaller.AdvanceAsync(scope, AddOn.Named(manifest));
     }
-
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 
     internal override string NodeIn(ClusterScope scope)
     {

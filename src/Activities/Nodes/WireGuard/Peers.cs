@@ -9,7 +9,7 @@ namespace Masterplan.Activities.Nodes.WireGuard;
 /// <summary>Keeps WireGuard's peers right while machines come and go. A node that is away blocks nothing, and catches up.</summary>
 internal static class Peers
 {
-    private const string IsPeerProperty = "IsPeer";
+    private static readonly StepProperty<bool> IsPeerProperty = new("IsPeer");
     private const string WaitsForPeersProperty = "WaitsForPeers";
 
     private static readonly TimeSpan PatienceWithOthers = TimeSpan.FromMinutes(1);
@@ -86,7 +86,7 @@ internal static class Peers
 
     private static async Task<Progress> AddAsync(ClusterScope scope, string name)
     {
-        if (scope.Preview is null && scope.Context.GetProperty<bool>(IsPeerProperty))
+        if (scope.Preview is null && scope.Context.Get(IsPeerProperty))
             return Progress.Done;
 
         var update = await UpdateOthersAsync(scope, Change.Of(Verbs.Add, Subjects.Peer, name), newNode: name);
@@ -100,7 +100,7 @@ internal static class Peers
             return Progress.NotYet(new Cause.NodeUnreachable(silent.Name), $"Node '{silent.Name}' lacks the WireGuard key of '{name}'");
 
         await StopWaitingAsync(scope, update);
-        scope.Context.SetProperty(IsPeerProperty, true);
+        scope.Context.Set(IsPeerProperty, true);
         return Progress.Done;
     }
 

@@ -14,8 +14,6 @@ public sealed class CheckWorker : NodeActivity, IPreviewed
         return Task.FromResult(Progress.Done);
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
-
     internal static void Check(ClusterScope scope, string name)
     {
         if (scope.NodeNamed(name).Role == NodeRole.Worker)

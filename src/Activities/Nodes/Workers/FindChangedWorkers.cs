@@ -21,8 +21,6 @@ public sealed class FindChangedWorkers : ClusterActivity, IPreviewed
         scope.Context.Set(Changed, changed.Select(node => node.Name).ToList());
         return Progress.Done;
     }
-
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 }
 
 internal static class ChangedWorkers

@@ -26,8 +26,6 @@ public sealed class LowerWorkers : ClusterActivity, IPreviewed
         return Progress.Done;
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
-
     /// <summary>Outside the spec, a machine would cost money unnoticed.</summary>
     private async Task<List<string>> DeletedAsync(ClusterScope scope)
     {

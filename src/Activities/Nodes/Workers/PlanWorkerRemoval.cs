@@ -31,6 +31,4 @@ public sealed class PlanWorkerRemoval : ClusterActivity, IPreviewed
         scope.Context.Set(Surplus, surplus.ToList());
         return Task.FromResult(Progress.Done);
     }
-
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 }

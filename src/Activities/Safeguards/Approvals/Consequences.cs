@@ -43,7 +43,7 @@ internal sealed class Consequences
 
             var own = preview.Part<Consequences>();
             own._asking = context.Activity.NodeId;
-            await walk.WalkRunAsync(ClusterScope.RunOf(context), preview, cancellationToken);
+            await walk.WalkRunAsync(CallingRun.Of(context), preview, cancellationToken);
 
             var result = new PreviewResult(preview) { KnownLosses = own._deletedBefore };
             var found = await result.ReadAsync(cancellationToken);
@@ -51,7 +51,7 @@ internal sealed class Consequences
             var remarks = found.Obstacles.Concat(troubled.Select(workload => $"{workload}"));
             return [.. found.LossItems, .. remarks.Select(Loss.Remark)];
         }
-        catch (Exception exception) when (Transience.IsTransient(exception))
+        catch (Exception exception) when (exception is NotYetException || Transience.IsTransient(exception))
         {
             return [Loss.Unknown($"The consequences are not known: {exception.Message}")];
         }

@@ -12,7 +12,7 @@ namespace Masterplan.Activities.Safeguards.Approvals;
 [FlowNode(Approval.Approved, Approval.Rejected, Approval.Expired, StepVerdict.Done)]
 public sealed class WaitForApproval : NamedClusterActivity, ISucceedsInPreview, IGivesVerdict
 {
-    private const string IdProperty = "Approval";
+    private static readonly StepProperty<string> IdProperty = new("Approval");
     private static readonly TimeSpan Longest = TimeSpan.FromDays(365);
 
     /// <summary>A decision wakes the step. It also looks by itself, in case the host died between storing and waking.</summary>
@@ -49,13 +49,14 @@ public sealed class WaitForApproval : NamedClusterActivity, ISucceedsInPreview, 
 
     protected override async Task<Progress> AttemptAsync(ActivityExecutionContext context, CancellationToken cancellationToken)
     {
-        if (context.GetProperty<string>(IdProperty) is not { } id)
+        if (context.Get(IdProperty) is not { } id)
             return await ListenAsync(context, cancellationToken);
 
         var approval = await context.GetRequiredService<ApprovalBook>().FindAsync(ClusterOf(context), id, cancellationToken)
             ?? await AskAsync(context, id, cancellationToken);
-        if (await TryEndAsync(context, approval, cancellationToken) is { } ended)
-            return ended;
+        approval = await VoidIfOutdatedAsync(context, approval, cancellationToken);
+        if (approval.Decision is not null)
+            return End(context, approval);
 
         await AnnounceAsync(context, approval, cancellationToken);
         var left = approval.ExpiresAt - context.GetRequiredService<TimeProvider>().GetUtcNow();
@@ -80,8 +81,8 @@ public sealed class WaitForApproval : NamedClusterActivity, ISucceedsInPreview, 
     internal static async Task AnnounceAsync(
         ActivityExecutionContext context, Approval approval, CancellationToken cancellationToken)
     {
-        const string Announced = "Announced";
-        if (context.GetProperty<string>(Announced) == approval.Id)
+        var announced = new StepProperty<string>("Announced");
+        if (context.Get(announced) == approval.Id)
             return;
         var message = $"{Advice(approval)} The web console has it under Approvals. {approval.OnRejection}"
             + $"\n{approval.Plan}".TrimEnd()
@@ -92,7 +93,7 @@ public sealed class WaitForApproval : NamedClusterActivity, ISucceedsInPreview, 
         };
         await context.GetRequiredService<Notifier>().AnnounceAsync(notice, cancellationToken);
         await SendNotifications.SendAsync(context, cancellationToken);
-        context.SetProperty(Announced, approval.Id);
+        context.Set(announced, approval.Id);
     }
 
     /// <summary>The bookmark is stored before the question, so that no decision can come too early.</summary>
@@ -108,7 +109,7 @@ public sealed class WaitForApproval : NamedClusterActivity, ISucceedsInPreview, 
             throw new ConfigurationException("The approval", faults);
 
         var id = Surroundings.Current.Random.GetHexString(8, lowercase: true);
-        context.SetProperty(IdProperty, id);
+        context.Set(IdProperty, id);
         context.CreateBookmark(new CreateBookmarkArgs
         {
             BookmarkId = Approval.BookmarkOf(id), Callback = OnDecidedAsync, AutoBurn = false, IncludeActivityInstanceId = true,
@@ -123,14 +124,14 @@ public sealed class WaitForApproval : NamedClusterActivity, ISucceedsInPreview, 
         foreach (var loss in consequences)
         {
             if (EtcdLosses.BackupOf(loss) is var (cluster, backup))
-                BackupUses.Reserve(context.GetRequiredService<IServiceProvider>(), cluster, new(ClusterScope.RunOf(context), backup));
+                BackupUses.Reserve(context.GetRequiredService<IServiceProvider>(), cluster, new(CallingRun.Of(context), backup));
         }
 
         var approval = new Approval
         {
             Id = id,
             Cluster = ClusterOf(context),
-            Run = ClusterScope.RunOf(context),
+            Run = CallingRun.Of(context),
             Instance = context.WorkflowExecutionContext.Id,
             Subject = context.GetText(Subject),
             Plan = context.GetText(Plan),
@@ -157,26 +158,30 @@ public sealed class WaitForApproval : NamedClusterActivity, ISucceedsInPreview, 
 
     private async ValueTask OnDecidedAsync(ActivityExecutionContext context)
     {
-        var (id, token) = (context.GetProperty<string>(IdProperty)!, context.CancellationToken);
+        var (id, token) = (context.Get(IdProperty)!, context.CancellationToken);
         var approval = await context.GetRequiredService<ApprovalBook>().FindAsync(ClusterOf(context), id, token);
-        if (approval is not null && await TryEndAsync(context, approval, token) is { } ended)
-            await EndWithAsync(context, ended);
+        if (approval is null)
+            return;
+
+        approval = await VoidIfOutdatedAsync(context, approval, token);
+        if (approval.Decision is not null)
+            await EndWithAsync(context, End(context, approval));
     }
 
-    /// <summary>Null while the question is open.</summary>
-    private async Task<Progress?> TryEndAsync(ActivityExecutionContext context, Approval approval, CancellationToken cancellationToken)
+    private async Task<Approval> VoidIfOutdatedAsync(ActivityExecutionContext context, Approval approval, CancellationToken token)
     {
-        var book = context.GetRequiredService<ApprovalBook>();
-        if (approval.Decision is null or Approval.Approved)
-        {
-            var isSamePlan = approval.Plan == context.GetText(Plan) && approval.Subject == context.GetText(Subject);
-            var whyVoid = isSamePlan ? await book.WhyVoidAsync(approval, cancellationToken) : "The plan has changed.";
-            if (whyVoid is not null)
-                return await TryEndAsync(context, await book.VoidAsync(approval, whyVoid, cancellationToken), cancellationToken);
-        }
+        if (approval.Decision is not (null or Approval.Approved))
+            return approval;
 
-        if (approval.Decision is not { } decision)
-            return null;
+        var book = context.GetRequiredService<ApprovalBook>();
+        var isSamePlan = approval.Plan == context.GetText(Plan) && approval.Subject == context.GetText(Subject);
+        var whyVoid = isSamePlan ? await book.WhyVoidAsync(approval, token) : "The plan has changed.";
+        return whyVoid is null ? approval : await book.VoidAsync(approval, whyVoid, token);
+    }
+
+    private Progress End(ActivityExecutionContext context, Approval approval)
+    {
+        var decision = approval.Decision!;
         context.Set(Decision, decision);
         context.Set(DecidedBy, approval.DecidedBy ?? "");
         context.Set(Reason, approval.Reason ?? "");

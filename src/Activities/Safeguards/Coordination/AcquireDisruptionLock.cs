@@ -10,7 +10,7 @@ namespace Masterplan.Activities.Safeguards.Coordination;
 public sealed class AcquireDisruptionLock : ClusterActivity, IUnplanned, ISafeguard
 {
     /// <summary>A frame gives its own step the purpose in this property.</summary>
-    internal const string PurposeKey = "LockPurpose";
+    internal static readonly StepProperty<string> PurposeKey = new("LockPurpose");
 
     [Required]
     [Input(DisplayName = "Purpose", Description = "The reason for the lock. Waiting runs show it.")]
@@ -21,10 +21,10 @@ public sealed class AcquireDisruptionLock : ClusterActivity, IUnplanned, ISafegu
         await Freeze.PassAsync(scope);
 
         var isFirstOfRun = scope.Run == scope.Context.WorkflowExecutionContext.Id;
-        if (isFirstOfRun && await scope.SupersedeAsync() is { } cancelling)
+        if (isFirstOfRun && await scope.SupersedeAsync() is { IsDone: false } cancelling)
             return cancelling;
 
-        var ofFrame = scope.Context.ParentActivityExecutionContext?.GetProperty<string>(PurposeKey);
+        var ofFrame = scope.Context.ParentActivityExecutionContext?.Get(PurposeKey);
         var holding = await scope.TakeLockAsync(scope.Run, ofFrame ?? scope.Context.Get(Purpose) ?? "");
         if (holding.Owner == scope.Run)
             return Progress.Done;

@@ -11,8 +11,8 @@ namespace Masterplan.Activities.Safeguards.Coordination;
 /// </summary>
 internal sealed class OperationCall(ActivityExecutionContext context, Func<string, string, Progress> end)
 {
-    private const string RunProperty = "Started";
-    private const string ProblemProperty = "Problem";
+    private static readonly StepProperty<string> RunProperty = new("Started");
+    private static readonly StepProperty<string> ProblemProperty = new("Problem");
 
     /// <summary>A suspended run that has taken this long may wait for a person for days.</summary>
     private static readonly TimeSpan LongRun = TimeSpan.FromMinutes(30);
@@ -24,7 +24,7 @@ internal sealed class OperationCall(ActivityExecutionContext context, Func<strin
             "The step", "", "Only Masterplan's own server starts operations. Use 'Execute Workflow'.");
 
     public static bool IsUnderWay(ActivityExecutionContext context) =>
-        context.GetProperty<string>(RunProperty) is { Length: > 0 };
+        context.Get(RunProperty) is { Length: > 0 };
 
     public OperationRequest RequestFor(string operation, string cluster, JsonObject inputs)
     {
@@ -43,7 +43,7 @@ internal sealed class OperationCall(ActivityExecutionContext context, Func<strin
             var start = await _operations.StartAsync(request, token);
             if (start.Run is null)
                 return Progress.NotYet(new Cause.RunInTheWay(), start.Obstacle);
-            context.SetProperty(RunProperty, start.Run);
+            context.Set(RunProperty, start.Run);
             return Working(start.Run);
         }
         catch (ConfigurationException refused)
@@ -58,11 +58,11 @@ internal sealed class OperationCall(ActivityExecutionContext context, Func<strin
 
     public async Task<Progress> FollowAsync(bool cancelsIfSuspended, CancellationToken token)
     {
-        var run = context.GetProperty<string>(RunProperty)!;
+        var run = context.Get(RunProperty)!;
         var result = await _operations.ReadAsync(run, token);
 
         // A cancelled run no longer says why it was suspended, so the problem is stored before the cancel.
-        var problem = context.GetProperty<string>(ProblemProperty);
+        var problem = context.Get(ProblemProperty);
         if (result.IsOver)
             return End(run, result.Problem.Length == 0 ? "" : problem ?? result.Problem);
         if (!result.IsSuspended)
@@ -75,7 +75,7 @@ internal sealed class OperationCall(ActivityExecutionContext context, Func<strin
         }
 
         if (problem is null)
-            context.SetProperty(ProblemProperty, result.Problem);
+            context.Set(ProblemProperty, result.Problem);
         else
             await context.GetRequiredService<IClusterRuns>().CancelAsync(run, token);
         return Progress.NotYet($"Run '{run}' is suspended, and will be cancelled");
@@ -85,7 +85,7 @@ internal sealed class OperationCall(ActivityExecutionContext context, Func<strin
 
     private Progress End(string run, string problem)
     {
-        context.SetProperty(RunProperty, "");
+        context.Set(RunProperty, "");
         return end(run, problem);
     }
 }

@@ -11,7 +11,7 @@ namespace Masterplan.Activities.Safeguards.Coordination;
 [FlowNode(StepVerdict.Done, IMayFail.Port)]
 public sealed class WaitForWindow : ClusterActivity, IPreviewed, IMayFail
 {
-    private const string SinceProperty = "Since";
+    private static readonly StepProperty<string> SinceProperty = new("Since");
 
     /// <summary>The spec may change meanwhile. No window is shorter than this.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMinutes(15);
@@ -59,8 +59,8 @@ public sealed class WaitForWindow : ClusterActivity, IPreviewed, IMayFail
 
     private static DateTimeOffset Since(ActivityExecutionContext context, DateTimeOffset now)
     {
-        var ticks = context.GetProperty<string>(SinceProperty) ?? $"{now.UtcTicks}";
-        context.SetProperty(SinceProperty, ticks);
+        var ticks = context.Get(SinceProperty) ?? $"{now.UtcTicks}";
+        context.Set(SinceProperty, ticks);
         return new(long.Parse(ticks, CultureInfo.InvariantCulture), TimeSpan.Zero);
     }
 

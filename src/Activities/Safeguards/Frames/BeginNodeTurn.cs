@@ -26,7 +26,7 @@ public sealed class BeginNodeTurn : ClusterActivity, IPreviewed, ISafeguard
         if (isInLoop && scope.Plan.FindNode(typed) is null)
         {
             scope.Warn($"Node '{typed}' left the cluster before its turn.");
-            turn.SetProperty(NodeTurn.IsGoneKey, true);
+            turn.Set(NodeTurn.IsGoneKey, true);
             return Progress.Skipped;
         }
 
@@ -40,9 +40,10 @@ public sealed class BeginNodeTurn : ClusterActivity, IPreviewed, ISafeguard
         if (scope.Preview is not null)
             return Progress.Done;
 
-        if (await CommandObstacleAsync(scope, node, NodeTurn.RulesOf(turn)) is { } running)
+        var running = await CommandObstacleAsync(scope, node, NodeTurn.RulesOf(turn));
+        if (!running.IsDone)
             return running;
-        if (isInLoop && await ChangedWorkerAsync(scope) is { } changing)
+        if (isInLoop && await ChangedWorkerAsync(scope) is { IsDone: false } changing)
             return changing;
         if (await scope.Service<IGate>().NoteBaselineAsync(scope) is { IsDone: false } waiting)
             return waiting;
@@ -68,13 +69,13 @@ public sealed class BeginNodeTurn : ClusterActivity, IPreviewed, ISafeguard
             return;
 
         if (scope.Plan.FindNode($"{scope.Cluster}-{Turn.NodeOf(scope.Context)}") is { } node)
-            turn.SetProperty(Turn.NodeKey, node.Name);
+            turn.Set(Turn.NodeKey, node.Name);
 
         var run = await scope.FootprintAsync();
         if (run.Does(Duties.RepairWorkers | Duties.RepairMaster))
-            turn.SetProperty(Turn.ReasonKey, "repair");
+            turn.Set(Turn.ReasonKey, "repair");
         else if (run.IsRecovery && run.Does(Duties.ChangeVersion))
-            turn.SetProperty(Turn.ReasonKey, "rollback");
+            turn.Set(Turn.ReasonKey, "rollback");
     }
 
     /// <summary>A repeated upgrade also gives a turn to the nodes that have its version already.</summary>
@@ -90,7 +91,7 @@ public sealed class BeginNodeTurn : ClusterActivity, IPreviewed, ISafeguard
         var isUpgraded = NodeTurn.RulesOf(turn).ChangesVersion
             && (await scope.NodeAsync(node)).Version == $"{KubernetesVersion.Parse(target ?? "")}";
         if (!isUpgraded)
-            turn.SetProperty(NodeTurn.HasHooksKey, true);
+            turn.Set(NodeTurn.HasHooksKey, true);
     }
 
     private static async Task<Progress> WaitForQuorumAsync(ClusterScope scope, PlannedNode node, QuorumRule rule)
@@ -112,18 +113,19 @@ public sealed class BeginNodeTurn : ClusterActivity, IPreviewed, ISafeguard
     }
 
     /// <summary>The deletion of its machine ends a command, and neither a repair nor a recovery waits for a silent node.</summary>
-    private static async Task<Progress?> CommandObstacleAsync(ClusterScope scope, PlannedNode node, TurnRules rules)
+    private static async Task<Progress> CommandObstacleAsync(ClusterScope scope, PlannedNode node, TurnRules rules)
     {
         var deleted = rules.Removes || rules.Replaces ? node.Name : null;
-        if (await UnseenCommand.WaitAsync(scope, command => command.Node != deleted) is not { } running)
-            return null;
+        var running = await UnseenCommand.WaitAsync(scope, command => command.Node != deleted);
+        if (running.IsDone)
+            return Progress.Done;
 
         var run = await scope.FootprintAsync();
-        return run.IsRecovery || run.RecoversMasters || run.Does(Duties.RepairWorkers | Duties.RepairMaster) ? null : running;
+        return run.IsRecovery || run.RecoversMasters || run.Does(Duties.RepairWorkers | Duties.RepairMaster) ? Progress.Done : running;
     }
 
     /// <summary>A bootstrap restarts workers without the lock. The baseline would take such a worker for broken.</summary>
-    private static async Task<Progress?> ChangedWorkerAsync(ClusterScope scope)
+    private static async Task<Progress> ChangedWorkerAsync(ClusterScope scope)
     {
         var changes =
             from run in await scope.OtherRunsAsync()
@@ -131,7 +133,7 @@ public sealed class BeginNodeTurn : ClusterActivity, IPreviewed, ISafeguard
             where run is { IsQuiet: false, IsUsers: false } && run.IsAt(worker.Name)
             select $"Run '{run.Id}' is changing '{worker.Name}'";
         if (changes.FirstOrDefault() is not { } change)
-            return null;
+            return Progress.Done;
 
         RenewDeadline(scope.Context);
         return Progress.NotYet(new Cause.RunInTheWay(), change);

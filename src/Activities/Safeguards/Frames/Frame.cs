@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Masterplan.Activities.Safeguards.Coordination;
 using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Safeguards.Frames;
 
@@ -48,7 +49,7 @@ public abstract class Frame : Activity, IFrame, IUnplanned
         foreach (var input in (string[])["Node", "Version"])
             purpose = purpose.Replace($"{{{input}}}", InputOf(context, input), StringComparison.Ordinal);
 
-        context.SetProperty(AcquireDisruptionLock.PurposeKey, purpose);
+        context.Set(AcquireDisruptionLock.PurposeKey, purpose);
     }
 
     /// <summary>All steps and the body. The order is the same on each call.</summary>
@@ -57,7 +58,7 @@ public abstract class Frame : Activity, IFrame, IUnplanned
     private protected ValueTask BeginAsync(ActivityExecutionContext context)
     {
         var order = OrderOf(context);
-        if (Body is null || !context.WorkflowExecutionContext.GetProperty<bool>(IFrame.IsLateKey))
+        if (Body is null || !context.WorkflowExecutionContext.Get(new StepProperty<bool>(IFrame.IsLateKey)))
             return ContinueAsync(context, order);
 
         var fromBody = order.SkipWhile(item => item.Step != Body);

@@ -19,10 +19,10 @@ namespace Masterplan.Activities.Safeguards.Frames;
 [GeneralStep]
 public sealed class NodeTurn : Frame, ICatchesFaults
 {
-    internal const string IsGoneKey = "IsGone";
-    internal const string HasHooksKey = "HasHooks";
+    internal static readonly StepProperty<bool> IsGoneKey = new("IsGone");
+    internal static readonly StepProperty<bool> HasHooksKey = new("HasHooks");
 
-    private const string IsNestedKey = "IsNested";
+    private static readonly StepProperty<bool> IsNestedKey = new("IsNested");
 
     private readonly CheckWorker _worker = new() { Id = "Worker", Node = new("") };
     private readonly AcquireDisruptionLock _lock = LockStep("Lock", TimeSpan.FromHours(12));
@@ -83,13 +83,13 @@ public sealed class NodeTurn : Frame, ICatchesFaults
         var rules = RulesOf(context);
         var node = LoopOf(context)?.TakeNode(context) ?? InputOf(context, "Node");
         var outer = Turn.AroundOrCalling(context);
-        context.SetProperty(IsNestedKey, outer == node || outer == $"{InputOf(context, "Cluster")}-{node}");
-        context.SetProperty(Turn.NodeKey, node);
-        context.SetProperty(Turn.ReasonKey, rules.Reason);
+        context.Set(IsNestedKey, outer == node || outer == $"{InputOf(context, "Cluster")}-{node}");
+        context.Set(Turn.NodeKey, node);
+        context.Set(Turn.ReasonKey, rules.Reason);
         if (rules.Drains)
-            context.SetProperty(rules.Removes ? Turn.DrainsForGoodKey : Turn.DrainsKey, true);
+            context.Set(rules.Removes ? Turn.DrainsForGoodKey : Turn.DrainsKey, true);
         if (rules.Reboots)
-            context.SetProperty(Turn.RebootsKey, true);
+            context.Set(Turn.RebootsKey, true);
         NotePurpose(context, rules.LockPurpose);
         return BeginAsync(context);
     }
@@ -98,14 +98,14 @@ public sealed class NodeTurn : Frame, ICatchesFaults
     {
         var (rules, loop) = (RulesOf(context), LoopOf(context));
         var body = loop?.Body ?? Body;
-        if (context.GetProperty<bool>(IsGoneKey))
+        if (context.Get(IsGoneKey))
             return [];
         if (loop is not null && (rules.IsOfNewNode || ReadingTurn.Surrounds(context)))
             return [(body, true)];
 
         // Otherwise, the turn is a part of another turn of the same node, as a removal is of a replacement.
-        var isOutermost = !context.GetProperty<bool>(IsNestedKey);
-        var hasHooks = isOutermost && context.GetProperty<bool>(HasHooksKey);
+        var isOutermost = !context.Get(IsNestedKey);
+        var hasHooks = isOutermost && context.Get(HasHooksKey);
         return
         [
             (_worker, rules.RefusesMasters),
@@ -139,7 +139,7 @@ public sealed class NodeTurn : Frame, ICatchesFaults
 
     private protected override ValueTask EndAsync(ActivityExecutionContext context)
     {
-        var node = context.GetProperty<string>(Turn.NodeKey)!;
+        var node = context.Get(Turn.NodeKey)!;
         var cluster = Turn.ClusterOf(context) ?? InputOf(context, "Cluster");
         var reservation = new NodeReservation(context.WorkflowExecutionContext.Id, node);
         if (!ReadingTurn.Surrounds(context))
@@ -158,7 +158,7 @@ public sealed class NodeTurn : Frame, ICatchesFaults
 
     private static Variable CurrentNode(ActivityExecutionContext context)
     {
-        var variable = new Variable("CurrentNode", context.GetProperty<string>(Turn.NodeKey), null);
+        var variable = new Variable("CurrentNode", context.Get(Turn.NodeKey), null);
 #if ELSA
         (variable.Id, variable.StorageDriverType) = (context.Id, typeof(WorkflowInstanceStorageDriver));
 #endif

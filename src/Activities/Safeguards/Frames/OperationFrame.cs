@@ -7,6 +7,7 @@ using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Safeguards.Coordination;
 using Masterplan.Activities.Safeguards.Gates;
 using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Safeguards.Frames;
 
@@ -15,9 +16,9 @@ namespace Masterplan.Activities.Safeguards.Frames;
     DisplayName = "Operation")]
 public sealed class OperationFrame : Frame
 {
-    private const string IsUnattendedKey = "IsUnattended";
-    private const string AsksKey = "AsksForPlan";
-    private const string BackupKey = "OwedBackup";
+    private static readonly StepProperty<bool> IsUnattendedKey = new("IsUnattended");
+    private static readonly StepProperty<bool> AsksKey = new("AsksForPlan");
+    private static readonly StepProperty<string> BackupKey = new("OwedBackup");
 
     private readonly ConfirmLosses _losses = new() { Id = "Losses" };
     private readonly AcquireDisruptionLock _lock = LockStep("Lock", TimeSpan.FromDays(1));
@@ -85,17 +86,17 @@ public sealed class OperationFrame : Frame
         // Elsa forgets these inputs at the first wait, because no workflow declares them.
         context.TryGetWorkflowInput<bool>("Unattended", out var isUnattended);
         var isScheduled = Rules.HasSchedule && InputOf(context, "ParentInstanceId").Length > 0;
-        context.SetProperty(IsUnattendedKey, isUnattended || isScheduled);
+        context.Set(IsUnattendedKey, isUnattended || isScheduled);
 
         NotePurpose(context, Rules.LockPurpose ?? "");
         PassGate.CountNewNodesFromNow(context);
         var run = context.WorkflowExecutionContext.Id;
         if (context.GetService<ILossApprovals>() is { } approvals
             && await approvals.AsksForPlanAsync(run, InputOf(context, "Cluster"), context.CancellationToken))
-            context.SetProperty(AsksKey, true);
+            context.Set(AsksKey, true);
 
         if (Rules.BacksUp && InputOf(context, "Cluster") is { Length: > 0 } cluster)
-            context.SetProperty(BackupKey, $"{await OwedBackups.FindAsync(context, cluster, Rules.BuildsCluster)}");
+            context.Set(BackupKey, $"{await OwedBackups.FindAsync(context, cluster, Rules.BuildsCluster)}");
 
         await BeginAsync(context);
     }
@@ -107,15 +108,15 @@ public sealed class OperationFrame : Frame
             return [(Body, true)];
 
         var locks = Rules.LockPurpose is not null;
-        var isPart = ClusterScope.RunOf(context) != context.WorkflowExecutionContext.Id;
+        var isPart = CallingRun.Of(context) != context.WorkflowExecutionContext.Id;
         var waits = Rules.WaitsForControlPlane && !(isPart && Rules.ChangesOnlyWorkers);
         var onlyWarns = !isPart && OnlyWarns(context);
-        var owed = context.GetProperty<string>(BackupKey);
+        var owed = context.Get(BackupKey);
         var isOverdue = owed == nameof(OwedBackup.Overdue);
         var isFirst = owed == nameof(OwedBackup.First);
         return
         [
-            (_losses, context.GetProperty<bool>(AsksKey)),
+            (_losses, context.Get(AsksKey)),
             (_lock, locks && !Rules.HasSchedule),
             (_briefLock, locks && Rules.HasSchedule),
             (_overdueBackup, isOverdue),
@@ -151,7 +152,7 @@ public sealed class OperationFrame : Frame
     {
         var hasSkippedMasters = Rules.ChosenMasters is { } variable
             && context.GetVariable<object>(variable) is ICollection { Count: 0 };
-        return context.GetProperty<bool>(IsUnattendedKey) || hasSkippedMasters;
+        return context.Get(IsUnattendedKey) || hasSkippedMasters;
     }
 
     private ValueTask OnStepCompletedAsync(ActivityCompletedContext completed) => ContinueAfterAsync(completed);

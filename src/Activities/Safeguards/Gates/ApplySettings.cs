@@ -17,7 +17,7 @@ namespace Masterplan.Activities.Safeguards.Gates;
     DisplayName = "Apply settings")]
 public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
 {
-    private const string TrialsProperty = "Trials";
+    private static readonly JsonProperty<List<Trial>> TrialsProperty = new("Trials");
     private const int WorkersAtOnce = 16;
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
@@ -31,7 +31,8 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
             return await ContinueAsync(scope, accepted, trials);
 
         SafePoint.Reach(scope.Context);
-        if (await HooksOf(scope).AfterAsync(name => !behind.Exists(node => node.Name == name)) is { } running)
+        var running = await HooksOf(scope).AfterAsync(name => !behind.Exists(node => node.Name == name));
+        if (!running.IsDone)
             return running;
         if (behind.Count > 0 && (await scope.FootprintAsync()).IsRecovery)
         {
@@ -116,7 +117,8 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
         if (SafePoint.IsAwaited(scope.Context))
             return Progress.NotYet("The run is being cancelled");
 
-        if (await scope.Service<IGate>().NoteBaselineAsync(scope) is { } noting)
+        var noting = await scope.Service<IGate>().NoteBaselineAsync(scope);
+        if (!noting.IsDone)
             return noting;
 
         await scope.Service<IGate>().ForgetHealedAsync(scope);
@@ -131,7 +133,8 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
 
         if (faults.Count > 0)
             throw new ConfigurationException($"Node '{first.Name}' keeps its old settings. The spec", faults);
-        if (await HooksOf(scope).BeforeAsync(nodes.Select(node => node.Name)) is { } running)
+        var running = await HooksOf(scope).BeforeAsync(nodes.Select(node => node.Name));
+        if (!running.IsDone)
             return running;
 
         var api = await scope.AnyApiServerAsync();
@@ -149,9 +152,14 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
         return hold.IsDone ? Progress.NotYet(text) : hold;
     }
 
-    private static async Task<Progress> WaitForOtherMastersAsync(ClusterScope scope, string master) =>
-        await new MasterChange(scope, master).WaitForOthersAsync()
-        ?? await scope.Interlock.AskAsync(scope, master, Stakes.ApiServer);
+    private static async Task<Progress> WaitForOtherMastersAsync(ClusterScope scope, string master)
+    {
+        var others = await new MasterChange(scope, master).WaitForOthersAsync();
+        if (!others.IsDone)
+            return others;
+
+        return await scope.Interlock.AskAsync(scope, master, Stakes.ApiServer);
+    }
 
     private static async Task<Progress> ContinueAsync(
         ClusterScope scope, AcceptedSettings accepted, List<Trial> trials)
@@ -159,7 +167,7 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
         var first = scope.Plan.Node(trials[0].Node);
         var change = new MasterChange(scope, first.Name);
         var isMaster = first.Role == NodeRole.Master;
-        if (isMaster && await change.TakeTurnAsync($"changing the settings of '{first.Name}'") is { } locked)
+        if (isMaster && await change.TakeTurnAsync($"changing the settings of '{first.Name}'") is { IsDone: false } locked)
             return locked;
 
         trials = [.. await Task.WhenAll(trials.Select(trial => LookAsync(scope, accepted, trial)))];
@@ -170,7 +178,8 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
             return Progress.NotYet($"Node '{open.Node}' {aim}: {open.Waiting}", Trial.LookPeriod);
         }
 
-        if (await PassGateAsync(scope, trials) is { } testing)
+        var testing = await PassGateAsync(scope, trials);
+        if (!testing.IsDone)
             return testing;
 
         await change.EndTurnAsync();
@@ -190,17 +199,17 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
         return Progress.NotYet($"Node '{trials[^1].Node}' is healthy with its new settings", TimeSpan.Zero);
     }
 
-    /// <summary>Null once the nodes that still have their new settings have passed. Otherwise, all of them go back.</summary>
-    private static async Task<Progress?> PassGateAsync(ClusterScope scope, List<Trial> trials)
+    /// <summary>Done once the nodes that still have their new settings have passed. Otherwise, all of them go back.</summary>
+    private static async Task<Progress> PassGateAsync(ClusterScope scope, List<Trial> trials)
     {
         var changed = trials.FindAll(trial => trial.Failure is null);
         if (changed.Count == 0)
-            return null;
+            return Progress.Done;
 
         Store(scope, trials);
         var verdict = await Gate.TryAsync(scope, changed.ConvertAll(trial => trial.Node));
         if (verdict.BadOutcome?.Reason is not { } failure)
-            return verdict.IsDone ? null : verdict;
+            return verdict.IsDone ? Progress.Done : verdict;
 
         var returning = changed.Select(trial => new Trial(trial.Node, trial.EarlierPressures) { Failure = failure });
         Store(scope, returning.UnionBy(trials, trial => trial.Node));
@@ -229,12 +238,7 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
         return new("", message);
     }
 
-    private static List<Trial> Stored(ClusterScope scope)
-    {
-        var json = scope.Context.GetProperty<string>(TrialsProperty) ?? "[]";
-        return JsonSerializer.Deserialize<List<Trial>>(json)!;
-    }
+    private static List<Trial> Stored(ClusterScope scope) => scope.Context.Get(TrialsProperty) ?? [];
 
-    private static void Store(ClusterScope scope, IEnumerable<Trial> trials) =>
-        scope.Context.SetProperty(TrialsProperty, JsonSerializer.Serialize(trials));
+    private static void Store(ClusterScope scope, IEnumerable<Trial> trials) => scope.Context.Set(TrialsProperty, [.. trials]);
 }

@@ -17,7 +17,8 @@ public sealed class ChooseFirstWorker : ClusterActivity, IPreviewed
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
-        if (await scope.Service<IGate>().NoteBaselineAsync(scope) is { } waiting)
+        var waiting = await scope.Service<IGate>().NoteBaselineAsync(scope);
+        if (!waiting.IsDone)
             return waiting;
 
         var first = await FindAsync(scope);

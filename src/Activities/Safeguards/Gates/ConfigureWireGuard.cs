@@ -13,7 +13,7 @@ namespace Masterplan.Activities.Safeguards.Gates;
     DisplayName = "Configure WireGuard")]
 public sealed class ConfigureWireGuard : ClusterActivity, IPreviewed
 {
-    private const string ListedRoundProperty = "ListedRound";
+    private static readonly StepProperty<string> ListedRoundProperty = new("ListedRound");
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
@@ -22,7 +22,8 @@ public sealed class ConfigureWireGuard : ClusterActivity, IPreviewed
         if (next is null && record.Previous is null)
             return Progress.Skipped;
 
-        if (await scope.Service<IGate>().NoteBaselineAsync(scope) is { } waiting)
+        var waiting = await scope.Service<IGate>().NoteBaselineAsync(scope);
+        if (!waiting.IsDone)
             return waiting;
 
         if (HasRoundToFinish(scope, record))
@@ -80,14 +81,14 @@ public sealed class ConfigureWireGuard : ClusterActivity, IPreviewed
     /// <summary>A node that missed two rounds would be cut off, or send plain text. So a round needs every node.</summary>
     private static async Task UpdateAllAsync(ClusterScope scope, TunnelState before, TunnelState after)
     {
-        var isListed = scope.Context.GetProperty<string>(ListedRoundProperty) == $"{after}";
+        var isListed = scope.Context.Get(ListedRoundProperty) == $"{after}";
         await scope.ChangeAsync(isListed ? [] : [ChangeOf(before, after)], async () =>
         {
             var update = new MeshUpdate(scope);
             await update.RunAsync((_, node) => node.HasJoined);
             ThrowIfAnyFailed(update);
         });
-        scope.Context.SetProperty(ListedRoundProperty, $"{after}");
+        scope.Context.Set(ListedRoundProperty, $"{after}");
     }
 
     private static async Task<Progress> FinishRoundAsync(ClusterScope scope, TunnelState before, TunnelState after)

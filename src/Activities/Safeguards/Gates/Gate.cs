@@ -7,9 +7,9 @@ namespace Masterplan.Activities.Safeguards.Gates;
 
 internal sealed class Gate : IGate
 {
-    private const string PollsProperty = "BaselinePolls";
-    private const string PreparedProperty = "DrainPrepared";
-    private const string RepeatedProperty = "BaselineRepeated";
+    private static readonly JsonProperty<int> PollsProperty = new("BaselinePolls");
+    private static readonly StepProperty<bool> PreparedProperty = new("DrainPrepared");
+    private static readonly StepProperty<bool> RepeatedProperty = new("BaselineRepeated");
 
     private static readonly TimeSpan Flicker = TimeSpan.FromSeconds(10);
 
@@ -17,19 +17,19 @@ internal sealed class Gate : IGate
     public static async Task<bool> AppliesAsync(ClusterScope scope) =>
         scope.Plan.Spec.Health.Gates && !(await scope.FootprintAsync()).IsRecovery;
 
-    public async Task<Progress?> NoteBaselineAsync(ClusterScope scope)
+    public async Task<Progress> NoteBaselineAsync(ClusterScope scope)
     {
         if (await Baseline.FindAsync(scope) is { IsBlind: false } || !await AppliesAsync(scope))
-            return null;
+            return Progress.Done;
         if (await TakeBaselineAsync(scope) is not { } taken)
             return Progress.NotYet(JobChecks.Waiting, JobChecks.Pause);
 
         // A flicker in the baseline would excuse a real fault of the same part.
         var mayFlicker = !taken.IsBlind && taken.Problems.Any(MayFlicker);
-        if (mayFlicker && !scope.Context.GetProperty<bool>(RepeatedProperty))
+        if (mayFlicker && !scope.Context.Get(RepeatedProperty))
         {
-            scope.Context.SetProperty(RepeatedProperty, true);
-            scope.Context.SetProperty(PollsProperty, "0");
+            scope.Context.Set(RepeatedProperty, true);
+            scope.Context.Set(PollsProperty, 0);
             return Progress.NotYet("Checking whether the cluster's problems last", Flicker);
         }
 
@@ -38,22 +38,23 @@ internal sealed class Gate : IGate
         foreach (var check in taken.Problems.Where(problem => problem.Kind == ConditionKind.Check))
             scope.Warn($"{check.Cause} That was before the change, so the check stops no gate of this run.");
 
-        return null;
+        return Progress.Done;
     }
 
     public Task ForgetHealedAsync(ClusterScope scope) => CutOffWorkers.ForgetHealedAsync(scope);
 
     public async Task<Progress> PrepareDrainAsync(ClusterScope scope, string node)
     {
-        if (scope.Context.GetProperty<bool>(PreparedProperty))
+        if (scope.Context.Get(PreparedProperty))
             return Progress.Done;
-        if (await NoteBaselineAsync(scope) is { } waiting)
+        var waiting = await NoteBaselineAsync(scope);
+        if (!waiting.IsDone)
             return waiting;
 
         if (await Baseline.FindAsync(scope) is { } baseline)
             await CutOffWorkers.CordonAsync(scope, baseline, node);
 
-        scope.Context.SetProperty(PreparedProperty, true);
+        scope.Context.Set(PreparedProperty, true);
         return Progress.Done;
     }
 
@@ -74,8 +75,8 @@ internal sealed class Gate : IGate
         if (!rows.Any(row => row.WasConfigured()))
             return Baseline.OfNewCluster(scope.Plan);
 
-        var polls = int.Parse(scope.Context.GetProperty<string>(PollsProperty) ?? "0", CultureInfo.InvariantCulture);
-        scope.Context.SetProperty(PollsProperty, $"{polls + 1}");
+        var polls = scope.Context.Get(PollsProperty);
+        scope.Context.Set(PollsProperty, polls + 1);
         if (await JobChecks.RunAsync(scope, "baseline", polls * JobChecks.Pause) is not { } jobs)
             return null;
 

@@ -1,12 +1,13 @@
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Safeguards.Gates;
 
 /// <summary>What a gate keeps between attempts. Its times exclude outages of the host.</summary>
 internal sealed record GateState
 {
-    private const string Property = "Gate";
+    private static readonly JsonProperty<GateState> Property = new("Gate");
 
     /// <summary>The pods of a node on trial are suffering, and nothing on it is still starting.</summary>
     public static readonly TimeSpan ForTrial = TimeSpan.FromSeconds(15);
@@ -28,10 +29,9 @@ internal sealed record GateState
 
     public IReadOnlyList<Condition> Problems { get; init; } = [];
 
-    public static GateState Of(ActivityExecutionContext context) =>
-        context.GetProperty<string>(Property) is { } json ? JsonSerializer.Deserialize<GateState>(json)! : new();
+    public static GateState Of(ActivityExecutionContext context) => context.Get(Property) ?? new();
 
-    public void Store(ActivityExecutionContext context) => context.SetProperty(Property, JsonSerializer.Serialize(this));
+    public void Store(ActivityExecutionContext context) => context.Set(Property, this);
 
     /// <summary>Outside of a trial, only the step's deadline ends the wait for a part that cannot be read.</summary>
     public Tolerance Left(TimeSpan now, int toleranceSeconds, int nodes, bool isTrial)

@@ -10,5 +10,5 @@ namespace Masterplan.Activities.Safeguards.Gates;
 public sealed class NoteBaseline : ClusterActivity, IUnplanned, ISafeguard
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope) =>
-        await scope.Service<IGate>().NoteBaselineAsync(scope) ?? Progress.Done;
+        await scope.Service<IGate>().NoteBaselineAsync(scope);
 }

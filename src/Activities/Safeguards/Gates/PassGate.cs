@@ -13,7 +13,7 @@ namespace Masterplan.Activities.Safeguards.Gates;
     DisplayName = "Pass gate")]
 public sealed class PassGate : ClusterActivity, IUnplanned, ISafeguard
 {
-    private const string SinceKey = "NewNodesSince";
+    private static readonly StepProperty<DateTimeOffset> SinceKey = new("NewNodesSince");
 
     [Input(DisplayName = "Nodes", Description = "The changed nodes. Empty tests the whole cluster and its add-ons.")]
     public Input<List<string>> Nodes { get; set; } = new(new List<string>());
@@ -24,7 +24,7 @@ public sealed class PassGate : ClusterActivity, IUnplanned, ISafeguard
     internal bool AssumesBaseline { get; init; }
 
     internal static void CountNewNodesFromNow(ActivityExecutionContext owner) =>
-        owner.SetProperty(SinceKey, owner.GetRequiredService<TimeProvider>().GetUtcNow());
+        owner.Set(SinceKey, owner.GetRequiredService<TimeProvider>().GetUtcNow());
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
@@ -68,7 +68,7 @@ public sealed class PassGate : ClusterActivity, IUnplanned, ISafeguard
         return nodes.Count == 0 ? null : nodes;
 
         bool IsMeant(NodeRow row) => OfNewNodes
-            ? row.ConfiguredAt >= scope.Context.ParentActivityExecutionContext!.GetProperty<DateTimeOffset>(SinceKey)
+            ? row.ConfiguredAt >= scope.Context.ParentActivityExecutionContext!.Get(SinceKey)
             : named.Contains(row.Name);
     }
 

@@ -177,7 +177,8 @@ internal sealed class SettingsTrial(ClusterScope scope, PlannedNode planned, Nod
 
     /// <summary>The cloud, the database and the other masters say nothing about this node's settings.</summary>
     private static bool IsOutage(Exception fault) =>
-        Transience.IsTransient(fault) && fault is ExoscaleException or NotYetException or DbException or { InnerException: DbException };
+        fault is NotYetException
+        || (Transience.IsTransient(fault) && fault is ExoscaleException or DbException or { InnerException: DbException });
 
     /// <summary>
     /// An only master may be left without its API server, and no other run would bring that back.

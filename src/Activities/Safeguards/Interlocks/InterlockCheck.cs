@@ -106,7 +106,7 @@ internal sealed class InterlockCheck(Func<Stakes, Facts, LossConsent, Ruling> de
     /// <summary>The turn's own drain is over, so no other step would drain the node.</summary>
     private static async Task DrainAgainAsync(ClusterScope scope, string node)
     {
-        scope.Context.SetProperty(IInterlock.IsNeededKey, false);
+        scope.Context.Set(IInterlock.IsNeededKey, false);
         var drain = await TurnDrain.Of(scope, node)!.RepeatAsync();
         if (!drain.IsDone)
             throw NotYetException.Of(drain with { Cause = new Cause.NotDrained() });
@@ -115,7 +115,7 @@ internal sealed class InterlockCheck(Func<Stakes, Facts, LossConsent, Ruling> de
     /// <summary>A parallel step may have ordered a stop on another master while the facts were read.</summary>
     private void TakeStopLock(ClusterScope scope, Stakes stakes, Facts facts)
     {
-        scope.Context.SetProperty(StopLock.Property, true);
+        scope.Context.Set(StopLock.Property, true);
         var stopLock = StopLockOf(scope, facts.Node);
         if (stopLock.TryTake(scope.Service<ReservationBook>(), scope.Cluster, scope.Clock.GetUtcNow(), out var otherMaster))
             return;
@@ -127,7 +127,7 @@ internal sealed class InterlockCheck(Func<Stakes, Facts, LossConsent, Ruling> de
     /// <summary>Throws unless the change may be made. Returns the losses that somebody has to accept before it.</summary>
     private static IReadOnlyList<Loss> Follow(ClusterScope scope, string node, Ruling ruling)
     {
-        scope.Context.SetProperty(IInterlock.IsNeededKey, ruling is Ruling.Wait);
+        scope.Context.Set(IInterlock.IsNeededKey, ruling is Ruling.Wait);
         return ruling switch
         {
             Ruling.Proceed => [],

@@ -66,8 +66,8 @@ internal static class Provisions
         if (await FindNewNodeAsync(scope) is not { } node)
             return Progress.Done;
 
-        await IssueCertificate.IssueAsync(scope, node: "", IssueCertificate.UsualRenewBefore);
-        await IssueCertificate.IssueAsync(scope, node.Name, IssueCertificate.UsualRenewBefore);
+        IssueCertificate.IssueForAdministrators(scope, IssueCertificate.UsualRenewBefore);
+        await IssueCertificate.IssueForNodeAsync(scope, node.Name, IssueCertificate.UsualRenewBefore);
         return Progress.Done;
     }
 
@@ -183,7 +183,7 @@ internal static class Provisions
         return scope.Plan.Node(name);
     }
 
-    private static Func<Task<Progress>> InCloud(ClusterScope scope, Func<Task<CloudStep>> next) =>
+    private static Func<Task<Progress>> InCloud(ClusterScope scope, Func<Task<Progress>> next) =>
         () => CloudActivity.ConvergeAsync(scope, next);
 
     private static async Task<Progress> InOrderAsync(IEnumerable<Func<Task<Progress>>> parts)

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Safeguards.Reservations;
 
@@ -6,7 +7,7 @@ namespace Masterplan.Activities.Safeguards.Reservations;
 internal sealed record StopLock(string Node, string Step, DateTimeOffset ExpiresAt)
 {
     /// <summary>The step that holds the reservation has this property.</summary>
-    public const string Property = "HasOrderedStop";
+    public static readonly StepProperty<bool> Property = new("HasOrderedStop");
 
     /// <summary>Longer than a machine needs to shut down. It ends the reservation of a failed or cancelled step.</summary>
     public static readonly TimeSpan Lease = TimeSpan.FromMinutes(2);

@@ -54,8 +54,6 @@ public sealed class ChoosePatch : ClusterActivity, IPreviewed
         return Progress.NotYet($"The patch to {version} begins at {at.UtcDateTime:HH:mm} UTC", delay);
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
-
     private async Task<Progress> ChooseNamedAsync(ClusterScope scope, KubernetesVersion current, string named)
     {
         var policy = new PatchPolicy(scope.Plan.Spec, current, new());

@@ -17,6 +17,4 @@ public sealed class PrepareNode : NodeActivity, IPreviewed
 
     protected override Task<Progress> AttemptAsync(ClusterScope scope, string name) =>
         PrepareNodes.PrepareAsync(scope, [scope.Plan.Node(name)], scope.Context.Get(TargetVersion) ?? "");
-
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
 }

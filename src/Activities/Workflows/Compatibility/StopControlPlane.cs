@@ -23,7 +23,8 @@ public sealed class StopControlPlane : NodeActivity, IDisruptsNode, IMayBeExempt
             return hold;
 
         await using var node = await scope.OpenAsync(name);
-        if (await RestoreEtcd.StopAsync(scope, node) is { } stopping)
+        var stopping = await RestoreEtcd.StopAsync(scope, node);
+        if (!stopping.IsDone)
             return stopping;
 
         await RestoreEtcd.TakeOutOfServiceAsync(scope, name);

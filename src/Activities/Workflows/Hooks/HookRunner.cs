@@ -14,8 +14,8 @@ internal sealed class HookRunner(
     ChangeLog changes,
     TimeProvider clock)
 {
-    /// <summary>Null once all hooks of the phase have succeeded. After an exception, a call retries.</summary>
-    public async Task<Progress?> RunAsync(
+    /// <summary>Done once all hooks of the phase have succeeded. After an exception, a call retries.</summary>
+    public async Task<Progress> RunAsync(
         IEnumerable<OwedHook> hooks, string phase, CancellationToken token)
     {
         string? waiting = null;
@@ -33,7 +33,7 @@ internal sealed class HookRunner(
         if (waiting is not null)
             return Progress.NotYet(waiting);
         if (failed.Count == 0)
-            return null;
+            return Progress.Done;
 
         failed.ForEach(owed => book.Change(owed, stored => stored.Reported(phase)));
         throw new HookException(string.Join(' ', failed.SelectMany(owed => FailuresOf(owed, phase))));

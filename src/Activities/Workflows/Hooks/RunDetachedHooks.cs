@@ -33,7 +33,7 @@ public sealed class RunDetachedHooks : DurableActivity, IUnplanned, ISafeguard
         try
         {
             var runner = context.GetRequiredService<HookRunner>();
-            return await runner.RunAsync([owed], phase ?? "", cancellationToken) ?? Progress.Done;
+            return await runner.RunAsync([owed], phase ?? "", cancellationToken);
         }
         catch (HookException failure) when (phase == HookPhase.Before)
         {

@@ -14,7 +14,7 @@ public sealed class RunHooksAfter : ClusterActivity, IPreviewed, ISafeguard
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
         var hooks = new TurnHooks(scope, Turn.ReasonOf(scope.Context));
-        return await hooks.AfterAsync(node => node == Turn.NodeOf(scope.Context)) ?? Progress.Done;
+        return await hooks.AfterAsync(node => node == Turn.NodeOf(scope.Context));
     }
 
     Task IPreviewed.PreviewAsync(ClusterScope scope)

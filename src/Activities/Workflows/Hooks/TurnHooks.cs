@@ -27,7 +27,7 @@ internal sealed class TurnHooks(ClusterScope scope, string reason)
         return [.. plan.Spec.Hooks.Where(hook => hook.Covers(node))];
     }
 
-    public async Task<Progress?> BeforeAsync(params IEnumerable<string> nodes)
+    public async Task<Progress> BeforeAsync(params IEnumerable<string> nodes)
     {
         var held = await Book.HeldByAsync(Holder, Token);
         var awaited = new List<OwedHook>();
@@ -46,7 +46,7 @@ internal sealed class TurnHooks(ClusterScope scope, string reason)
         return await WaitAsync(awaited, HookPhase.Before);
     }
 
-    public async Task<Progress?> AfterAsync(Predicate<string> isNodeDone)
+    public async Task<Progress> AfterAsync(Predicate<string> isNodeDone)
     {
         var held = await Book.HeldByAsync(Holder, Token);
         var awaited = new List<OwedHook>();
@@ -131,12 +131,13 @@ internal sealed class TurnHooks(ClusterScope scope, string reason)
         return api is not null && (await api.NodeAsync(node, Token))?.IsReady() == true;
     }
 
-    private async Task<Progress?> WaitAsync(List<OwedHook> hooks, string phase)
+    private async Task<Progress> WaitAsync(List<OwedHook> hooks, string phase)
     {
         if (hooks.Count == 0)
-            return null;
-        if (await scope.Service<HookRunner>().RunAsync(hooks, phase, Token) is not { } waiting)
-            return null;
+            return Progress.Done;
+        var waiting = await scope.Service<HookRunner>().RunAsync(hooks, phase, Token);
+        if (waiting.IsDone)
+            return Progress.Done;
 
         DurableActivity.RenewDeadline(scope.Context);
         await scope.KeepLockAsync();

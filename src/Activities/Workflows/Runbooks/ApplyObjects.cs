@@ -63,8 +63,6 @@ public sealed class ApplyObjects : ClusterActivity, IPreviewed, IOnlyChanges, IM
         return Progress.Done;
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
-
     /// <summary>With a shared field manager, each step would remove the fields of the others.</summary>
     private static string ManagerOf(ActivityExecutionContext context)
     {

@@ -16,7 +16,7 @@ namespace Masterplan.Activities.Workflows.Runbooks;
     DisplayName = "Delete objects")]
 public sealed class DeleteObjects : ObjectSelection, IPreviewed
 {
-    private const string FoundKey = "Found";
+    private static readonly StepProperty<string> FoundKey = new("Found");
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
     {
@@ -24,10 +24,10 @@ public sealed class DeleteObjects : ObjectSelection, IPreviewed
         var found = await FindAsync(scope, api);
 
         // A controller may create successors, which must stay.
-        if (scope.Context.GetProperty<string>(FoundKey) is not { } uids)
+        if (scope.Context.Get(FoundKey) is not { } uids)
         {
             await ConfirmLossesAsync(scope, found);
-            scope.Context.SetProperty(FoundKey, string.Join(' ', found.Select(UidOf)));
+            scope.Context.Set(FoundKey, string.Join(' ', found.Select(UidOf)));
             return found.Count == 0 ? Progress.Skipped : Progress.NotYet("The deletion begins", TimeSpan.Zero);
         }
 

@@ -18,7 +18,7 @@ public sealed class ForEachNode : NodeSelection, IComposite, INodeLoop, IPreview
     private const int MostReadAtOnce = 20;
 
     /// <summary>Elsa's Break sets it.</summary>
-    private const string IsBreakingKey = "IsBreaking";
+    private static readonly StepProperty<bool> IsBreakingKey = new("IsBreaking");
 
     private readonly NodeTurn _turn = NodeTurn.ForLoop();
     private readonly SpreadAddOns _spread = OperationFrame.SpreadStep();
@@ -59,8 +59,6 @@ public sealed class ForEachNode : NodeSelection, IComposite, INodeLoop, IPreview
 
     ValueTask IComposite.ScheduleAsync(ActivityExecutionContext context) => EndAsync(context);
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
-
     string INodeLoop.TakeNode(ActivityExecutionContext turn)
     {
         var loop = LoopOf(turn);
@@ -75,14 +73,14 @@ public sealed class ForEachNode : NodeSelection, IComposite, INodeLoop, IPreview
     }
 
     bool INodeLoop.ContinuesPastFailure(ActivityExecutionContext turn) =>
-        LoopOf(turn).MayFail.Contains(turn.GetProperty<string>(Turn.NodeKey)!);
+        LoopOf(turn).MayFail.Contains(turn.Get(Turn.NodeKey)!);
 
     void INodeLoop.NoteEnd(ActivityExecutionContext turn, ActivityExecutionContext body)
     {
-        if (turn.GetProperty<bool>(IsBreakingKey))
+        if (turn.Get(IsBreakingKey))
             (LoopOf(turn) with { Batches = [] }).Store(turn.ParentActivityExecutionContext!);
 
-        NodeResult.Store(turn, turn.GetProperty<string>(Turn.NodeKey)!, body.GetFailure());
+        NodeResult.Store(turn, turn.Get(Turn.NodeKey)!, body.GetFailure());
     }
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
@@ -105,8 +103,8 @@ public sealed class ForEachNode : NodeSelection, IComposite, INodeLoop, IPreview
             MayFail = context.Get(ContinuePastFailures) ? [.. dispensable.Select(node => node.Name)] : [],
         };
         loop.Store(context);
-        context.SetProperty(Turn.ClusterKey, scope.Cluster);
-        context.SetProperty(ReadingTurn.Key, loop.OnlyReads);
+        context.Set(Turn.ClusterKey, scope.Cluster);
+        context.Set(ReadingTurn.Key, loop.OnlyReads);
         return Progress.Done;
     }
 

@@ -37,8 +37,6 @@ public sealed class GetObjects : ObjectSelection, IPreviewed
         return Progress.Done;
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
-
     /// <summary>Only one page is a tree at a time, because a tree needs ten times the memory of its text.</summary>
     internal static async Task<(JsonElement Objects, List<string> Names)> CollectAsync(
         IAsyncEnumerable<JsonObject> items, Func<JsonObject, JsonNode> show)

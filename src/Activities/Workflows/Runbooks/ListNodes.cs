@@ -34,8 +34,6 @@ public sealed class ListNodes : NodeSelection, IPreviewed
         return Progress.Done;
     }
 
-    Task IPreviewed.PreviewAsync(ClusterScope scope) => AttemptAsync(scope);
-
     /// <summary>From Masterplan's records, so a node that is down is listed too. A node's first certificate to expire counts.</summary>
     private static async Task<List<Dictionary<string, object?>>> DescribeAsync(ClusterScope scope, List<PlannedNode> nodes)
     {

@@ -1,11 +1,12 @@
 using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Workflows.Runbooks;
 
 /// <summary>The progress of 'For each node'. The batches have not begun.</summary>
 internal sealed record NodeLoop(string[][] Batches)
 {
-    private const string Property = "Loop";
+    private static readonly JsonProperty<NodeLoop> Property = new("Loop");
 
     /// <summary>All selected nodes, in the order of their results.</summary>
     public string[] Nodes { get; init; } = [];
@@ -28,8 +29,7 @@ internal sealed record NodeLoop(string[][] Batches)
     /// <summary>The number of unfinished turns.</summary>
     public int Active { get; init; }
 
-    public static NodeLoop? Of(ActivityExecutionContext context) =>
-        context.GetProperty<string>(Property) is { } json ? JsonSerializer.Deserialize<NodeLoop>(json) : null;
+    public static NodeLoop? Of(ActivityExecutionContext context) => context.Get(Property);
 
     /// <summary>The first worker is alone, so that a bad change reaches no other. So is each master.</summary>
     public static string[][] Batch(IEnumerable<PlannedNode> nodes, int atOnce)
@@ -44,6 +44,5 @@ internal sealed record NodeLoop(string[][] Batches)
         ];
     }
 
-    public void Store(ActivityExecutionContext context) =>
-        context.SetProperty(Property, JsonSerializer.Serialize(this));
+    public void Store(ActivityExecutionContext context) => context.Set(Property, this);
 }

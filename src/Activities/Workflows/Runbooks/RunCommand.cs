@@ -19,8 +19,8 @@ public sealed class RunCommand : NodeActivity, IPreviewed, IGivesVerdict, IMayFa
     internal const string MustBeWritten = "The command must be plain text, not an expression. "
         + "Pass values in 'Arguments' or 'Environment', or as \"${input:NAME}\".";
 
-    private const string MachineKey = "Machine";
-    private const string StartedKey = "Started";
+    private static readonly StepProperty<string> MachineKey = new("Machine");
+    private static readonly StepProperty<bool> StartedKey = new("Started");
     private const int LongestTitle = 80;
 
     [Required]
@@ -58,14 +58,14 @@ public sealed class RunCommand : NodeActivity, IPreviewed, IGivesVerdict, IMayFa
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
         var context = scope.Context;
-        context.JournalData[Turn.ClusterKey] = scope.Cluster;
-        context.JournalData[Turn.NodeKey] = name;
+        context.JournalData[Turn.ClusterKey.Name] = scope.Cluster;
+        context.JournalData[Turn.NodeKey.Name] = name;
 
         // A new machine knows nothing of the command, so its predecessor is stored before the start.
         var machine = (await scope.InstanceAsync(name)).ResourceId;
-        if (context.GetProperty<string>(MachineKey) is not { } first)
+        if (context.Get(MachineKey) is not { } first)
         {
-            context.SetProperty(MachineKey, machine);
+            context.Set(MachineKey, machine);
             return Progress.NotYet($"The command runs on '{name}'", TimeSpan.Zero);
         }
 
@@ -75,12 +75,12 @@ public sealed class RunCommand : NodeActivity, IPreviewed, IGivesVerdict, IMayFa
         var id = CommandUnit.IdOf(context.WorkflowExecutionContext.Id, context.Id);
         var unit = new CommandUnit(node, id, scope.CancellationToken);
         var state = await unit.ReadAsync();
-        if (!context.GetProperty<bool>(StartedKey))
+        if (!context.Get(StartedKey))
         {
             if (state.Phase == CommandPhase.Absent && machine == first)
                 await StartAsync(scope, name, unit);
 
-            context.SetProperty(StartedKey, true);
+            context.Set(StartedKey, true);
         }
         else if (state.Phase != CommandPhase.Running)
             return await FinishAsync(scope, name, unit, state);

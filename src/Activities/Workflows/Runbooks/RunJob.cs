@@ -16,8 +16,8 @@ namespace Masterplan.Activities.Workflows.Runbooks;
 [GeneralStep]
 public sealed class RunJob : ClusterActivity, IPreviewed, IGivesVerdict, IMayFail
 {
-    private const string AnnouncedKey = "Announced";
-    private const string StartedKey = "Started";
+    private static readonly StepProperty<bool> AnnouncedKey = new("Announced");
+    private static readonly StepProperty<bool> StartedKey = new("Started");
 
     [Required]
     [Input(DisplayName = "Image", Order = -9, Description = "The container's image.")]
@@ -64,25 +64,25 @@ public sealed class RunJob : ClusterActivity, IPreviewed, IGivesVerdict, IMayFai
     {
         var context = scope.Context;
         var (spec, variables) = Read(scope);
-        context.JournalData[Turn.ClusterKey] = scope.Cluster;
+        context.JournalData[Turn.ClusterKey.Name] = scope.Cluster;
         context.JournalData[StepJob.NamespaceKey] = spec.Namespace;
 
         var id = CommandUnit.IdOf(context.WorkflowExecutionContext.Id, context.Id);
         var job = new StepJob(await scope.AnyApiServerAsync(), spec.Namespace, id, scope.CancellationToken);
         var subject = $"Job {spec.Namespace}/{job.Name}";
-        if (context.GetProperty<bool>(StartedKey))
+        if (context.Get(StartedKey))
             return await WatchAsync(scope, job, subject);
 
         // The Job's name follows from the step's execution, which must be stored first.
-        if (!context.GetProperty<bool>(AnnouncedKey))
+        if (!context.Get(AnnouncedKey))
         {
-            context.SetProperty(AnnouncedKey, true);
+            context.Set(AnnouncedKey, true);
             return Progress.NotYet($"{subject} is running", TimeSpan.Zero);
         }
 
         var live = await job.FindAsync() ?? await scope.ChangeAsync(ChangesOf(scope, spec), () => job.CreateAsync(spec));
         await job.SupplyAsync(live, variables);
-        context.SetProperty(StartedKey, true);
+        context.Set(StartedKey, true);
         return Progress.NotYet($"{subject} is running");
     }
 

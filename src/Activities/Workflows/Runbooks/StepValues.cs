@@ -108,7 +108,7 @@ internal sealed partial class StepValues(ActivityExecutionContext context, strin
         var variables = new Dictionary<string, string>(StringComparer.Ordinal)
         {
             ["MASTERPLAN_CLUSTER"] = cluster,
-            ["MASTERPLAN_RUN"] = ClusterScope.RunOf(context),
+            ["MASTERPLAN_RUN"] = CallingRun.Of(context),
         };
         foreach (var pair in entries.Select(entry => entry.Split('=', 2)))
             variables[pair[0]] = pair[1];

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Activities.Workflows.Scopes;
@@ -11,7 +12,7 @@ internal sealed class BodyReservations(ActivityExecutionContext context, string 
     public const string Lock = "disruption lock";
     public const string RebootLock = "reboot lock";
 
-    private string Property => $"Claims on {cluster}";
+    private JsonProperty<List<Taker>> Property => new($"Claims on {cluster}");
 
     /// <summary>Null outside the steps of a run. The reservation of a cordon is its node's name.</summary>
     public static BodyReservations? Of(ClusterScope scope) =>
@@ -49,10 +50,9 @@ internal sealed class BodyReservations(ActivityExecutionContext context, string 
             Write(all);
     }
 
-    private List<Taker> Read() =>
-        JsonSerializer.Deserialize<List<Taker>>(context.WorkflowExecutionContext.GetProperty<string>(Property) ?? "[]")!;
+    private List<Taker> Read() => context.WorkflowExecutionContext.Get(Property) ?? [];
 
-    private void Write(List<Taker> all) => context.WorkflowExecutionContext.SetProperty(Property, JsonSerializer.Serialize(all));
+    private void Write(List<Taker> all) => context.WorkflowExecutionContext.Set(Property, all);
 
     private sealed record Taker([property: JsonPropertyName("Claim")] string Reservation, List<string> Place);
 }

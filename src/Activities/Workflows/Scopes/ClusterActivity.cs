@@ -7,8 +7,8 @@ namespace Masterplan.Activities.Workflows.Scopes;
 /// <summary>A step that works on a known cluster, through a new <see cref="ClusterScope"/> for each attempt.</summary>
 public abstract class ClusterActivity : NamedClusterActivity
 {
-    private const string AreNeedsMetProperty = "AreNeedsMet";
-    private const string IsWorkDoneProperty = "IsWorkDone";
+    private static readonly StepProperty<bool> AreNeedsMetProperty = new("AreNeedsMet");
+    private static readonly StepProperty<bool> IsWorkDoneProperty = new("IsWorkDone");
 
     protected abstract Task<Progress> AttemptAsync(ClusterScope scope);
 
@@ -25,6 +25,8 @@ public abstract class ClusterActivity : NamedClusterActivity
         return Progress.Done;
     }
 
+    internal Task<Progress> AttemptInPlanAsync(ClusterScope scope) => AttemptAsync(scope);
+
     /// <summary>One attempt in a preview, for the test of a step that only waits.</summary>
     internal Task LookAsync(ClusterScope scope) => scope.TryAsync(AttemptAsync);
 
@@ -38,7 +40,7 @@ public abstract class ClusterActivity : NamedClusterActivity
             if (!progress.IsDone)
                 return progress;
 
-            if (context.GetProperty<bool>(StopLock.Property))
+            if (context.Get(StopLock.Property))
                 StopLock.End(scope.Service<ReservationBook>(), scope.Cluster, scope.Execution);
             if (this is IOnlyChanges && !scope.HasChanged)
                 return Progress.Skipped;
@@ -71,17 +73,17 @@ public abstract class ClusterActivity : NamedClusterActivity
             return completion;
 
         // A retry of a bad verdict has to do the work again.
-        scope.Context.SetProperty(IsWorkDoneProperty, false);
+        scope.Context.Set(IsWorkDoneProperty, false);
         return work;
 
-        async Task<Progress> OnceAsync(string property, Func<Task<Progress>> part)
+        async Task<Progress> OnceAsync(StepProperty<bool> property, Func<Task<Progress>> part)
         {
-            if (scope.Context.GetProperty<bool>(property))
+            if (scope.Context.Get(property))
                 return Progress.Done;
 
             var progress = await part();
             if (progress.IsDone)
-                scope.Context.SetProperty(property, true);
+                scope.Context.Set(property, true);
             return progress;
         }
     }

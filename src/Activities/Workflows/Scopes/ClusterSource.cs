@@ -5,7 +5,7 @@ internal static class ClusterSource
 {
     /// <summary>
     /// With Run or Spec, a child inherits its parent's cluster.
-    /// See <see cref="ClusterScope.InheritedInput"/>.
+    /// See <see cref="CallingRun.InheritedInput"/>.
     /// </summary>
     private static readonly string[] Sources = ["Cluster", "Run", "Spec"];
 

@@ -7,7 +7,7 @@ namespace Masterplan.Activities.Workflows.Scopes;
 
 public abstract class FindClusters : DurableActivity, IPreviewed
 {
-    private const string PreviewProperty = "IsPreview";
+    private static readonly StepProperty<bool> PreviewProperty = new("IsPreview");
 
     [Output(DisplayName = "Clusters", Description = "The clusters' names.")]
     public Output<ICollection<string>> Clusters { get; set; } = default!;
@@ -26,11 +26,11 @@ public abstract class FindClusters : DurableActivity, IPreviewed
         CancellationToken cancellationToken);
 
     /// <summary>In a plan, the search stores nothing.</summary>
-    private protected static bool IsPreview(ActivityExecutionContext context) => context.GetProperty<bool>(PreviewProperty);
+    private protected static bool IsPreview(ActivityExecutionContext context) => context.Get(PreviewProperty);
 
     Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
-        scope.Context.SetProperty(PreviewProperty, true);
+        scope.Context.Set(PreviewProperty, true);
         return AttemptAsync(scope.Context, scope.CancellationToken);
     }
 

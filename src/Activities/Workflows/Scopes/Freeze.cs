@@ -8,13 +8,13 @@ namespace Masterplan.Activities.Workflows.Scopes;
 /// <summary>Keeps the unattended runs of users' workflows from beginning a disruption in a freeze.</summary>
 internal static class Freeze
 {
-    private const string WaitsProperty = "WaitsInFreeze";
-    private const string PurposeProperty = "ReleasedLock";
+    private static readonly StepProperty<bool> WaitsProperty = new("WaitsInFreeze");
+    private static readonly StepProperty<string> PurposeProperty = new("ReleasedLock");
 
     /// <summary>A change of the spec may end the freeze at any time.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMinutes(10);
 
-    public static bool Holds(ActivityExecutionContext context) => context.GetProperty<bool>(WaitsProperty);
+    public static bool Holds(ActivityExecutionContext context) => context.Get(WaitsProperty);
 
     /// <summary>The step's deadline begins again with each wait, so a wait must be shorter.</summary>
     public static Progress Wait(NotYetException reason, TimeSpan deadline)
@@ -67,7 +67,7 @@ internal static class Freeze
 
     private static NotYetException Hold(ActivityExecutionContext context, string reason)
     {
-        context.SetProperty(WaitsProperty, true);
+        context.Set(WaitsProperty, true);
         DurableActivity.RenewDeadline(context);
         return new(reason);
     }
@@ -80,8 +80,8 @@ internal static class Freeze
             return;
 
         // The next attempt releases it, when the checkpoint has the purpose.
-        if (scope.Context.GetProperty<string>(PurposeProperty) is null)
-            scope.Context.SetProperty(PurposeProperty, holding.Purpose);
+        if (scope.Context.Get(PurposeProperty) is null)
+            scope.Context.Set(PurposeProperty, holding.Purpose);
         else if (!isAtNode)
             await scope.DisruptionLock.ReleaseAsync(scope.Cluster, scope.Run, scope.CancellationToken);
     }
@@ -89,14 +89,14 @@ internal static class Freeze
     private static async Task ContinueAsync(ClusterScope scope)
     {
         var (context, token) = (scope.Context, scope.CancellationToken);
-        if (context.GetProperty<string>(PurposeProperty) is { } purpose)
+        if (context.Get(PurposeProperty) is { } purpose)
         {
             var holding = await scope.DisruptionLock.TakeAsync(scope.Cluster, scope.Run, purpose, token);
             if (holding.Owner != scope.Run)
                 throw Hold(context, $"Run '{holding.Owner}' holds the disruption lock");
         }
 
-        context.SetProperty(WaitsProperty, false);
+        context.Set(WaitsProperty, false);
         DurableActivity.RenewDeadline(context);
     }
 }

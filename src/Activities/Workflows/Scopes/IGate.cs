@@ -8,8 +8,8 @@ namespace Masterplan.Activities.Workflows.Scopes;
 /// </summary>
 internal interface IGate
 {
-    /// <summary>Notes the run's baseline, unless it has one. Null once that is done.</summary>
-    Task<Progress?> NoteBaselineAsync(ClusterScope scope);
+    /// <summary>Notes the run's baseline, unless it has one. Done once that is done.</summary>
+    Task<Progress> NoteBaselineAsync(ClusterScope scope);
 
     /// <summary>A node that works again since the baseline has no excuse at its gate. A drain does this by itself.</summary>
     Task ForgetHealedAsync(ClusterScope scope);

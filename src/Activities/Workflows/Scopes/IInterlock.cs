@@ -9,7 +9,7 @@ namespace Masterplan.Activities.Workflows.Scopes;
 internal interface IInterlock
 {
     /// <summary>A step has this property while the cluster cannot do without its node.</summary>
-    const string IsNeededKey = "IsNeeded";
+    static readonly StepProperty<bool> IsNeededKey = new("IsNeeded");
 
     /// <summary>Directly precedes the changes. Throws <see cref="NotYetException"/> unless they may be made now.</summary>
     Task PassAsync(ClusterScope scope, IEnumerable<Change> changes);

@@ -3,10 +3,8 @@ namespace Masterplan.Activities.Workflows.Scopes;
 /// <summary>A step that can say what it would change. A plan only lists the names of other steps.</summary>
 internal interface IPreviewed
 {
-    /// <summary>
-    /// Decides as an attempt does, and sets the step's outputs. It changes and stores nothing.
-    /// </summary>
-    Task PreviewAsync(ClusterScope scope);
+    /// <summary>An attempt, whose scope lists the changes instead of making them. Only a forecast needs code of its own.</summary>
+    Task PreviewAsync(ClusterScope scope) => ((ClusterActivity)this).AttemptInPlanAsync(scope);
 }
 
 /// <summary>

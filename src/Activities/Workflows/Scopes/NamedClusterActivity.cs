@@ -31,7 +31,7 @@ public abstract class NamedClusterActivity : DurableActivity
     {
         // The lines of a run show the run's cluster, unless the journal names another.
         if (context.Get(Cluster) is { Length: > 0 } named)
-            context.JournalData[Turn.ClusterKey] = named;
+            context.JournalData[Turn.ClusterKey.Name] = named;
 
         var refusal = context.GetService<IUsersRuns>()?.RefusalOf(context, () => ClusterOf(context));
         if (refusal is not null)

@@ -20,7 +20,7 @@ internal static class Observed
             is MasterplanException or ExoscaleException or HttpRequestException or IOException or JsonException
             or OperationCanceledException or TimeoutException;
 
-    /// <summary>Each reading has its own deadline, so that a part that hangs cannot silence the others.</summary>
+    /// <summary>Each reading has its own deadline, so that a part that hangs cannot silence the others. It never waits.</summary>
     public static async Task<Observed<T>> ReadAsync<T>(
         ClusterScope scope, string subject, TimeSpan patience, Func<ClusterScope, Task<T>> read) where T : class
     {
@@ -30,7 +30,7 @@ internal static class Observed
         {
             return new(await read(scope.Until(either.Token)));
         }
-        catch (Exception exception) when (IsNoAnswer(exception, scope.CancellationToken))
+        catch (Exception exception) when (exception is NotYetException || IsNoAnswer(exception, scope.CancellationToken))
         {
             var reason = late.IsCancellationRequested
                 ? $"no answer in {patience.TotalSeconds:0} s"

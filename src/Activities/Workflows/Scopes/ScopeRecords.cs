@@ -28,6 +28,23 @@ internal static class ScopeRecords
         return Task.CompletedTask;
     }
 
+    public static async Task RecordAsync(
+        this ClusterScope scope, string kind, string name, string id, string? address = null, string? privateAddress = null)
+    {
+        if (scope.Preview is null)
+        {
+            await scope.Ledger.RecordAsync(scope.Cluster, kind, name, scope.Run, id, address, privateAddress, scope.CancellationToken);
+            return;
+        }
+
+        var known = await scope.FindAsync(kind, name);
+        var entry = new LedgerEntry(kind, name, id, address ?? known?.Address, scope.Run);
+        scope.Preview.Put(kind, name, entry with { PrivateAddress = privateAddress ?? known?.PrivateAddress });
+    }
+
+    public static Task<LedgerEntry?> FindInstanceAsync(this ClusterScope scope, string node) =>
+        scope.FindAsync(ResourceKinds.Instance, node);
+
     public static Task ForgetAsync(this ClusterScope scope, string kind, string name)
     {
         if (scope.Preview is null)

@@ -58,17 +58,17 @@ internal static class ScopeReservations
         return await locks.TakeAsync(scope.Cluster, owner, purpose, token);
     }
 
-    /// <summary>Cancels the runs that the step's own run supersedes. Null once none is left.</summary>
-    public static async Task<Progress?> SupersedeAsync(this ClusterScope scope)
+    /// <summary>Cancels the runs that the step's own run supersedes. Done once none is left.</summary>
+    public static async Task<Progress> SupersedeAsync(this ClusterScope scope)
     {
         var situation = await scope.SituationAsync();
         if (situation.Find(scope.Run) is not { } own)
-            return null;
+            return Progress.Done;
 
         var others = situation with { Runs = [.. situation.Except(own.Id)] };
         var verdict = Arbiter.Decide(new Request.Start(own.Workflow, own.Footprint), others);
         if (verdict.Cancels is not [var run, ..])
-            return null;
+            return Progress.Done;
 
         await scope.Service<IClusterRuns>().CancelAsync(run.Id, scope.CancellationToken);
         return Progress.NotYet($"Run '{run.Id}' of '{run.Workflow}' is being cancelled");

@@ -9,7 +9,7 @@ namespace Masterplan.Activities.Workflows.Steps;
 /// <param name="Last">The latest error or reason to wait.</param>
 internal sealed record AttemptState(TimeSpan Spent, int Failures, int Waits, string Last)
 {
-    private const string Property = "Attempts";
+    private static readonly JsonProperty<AttemptState> Property = new("Attempts");
 
     /// <summary>The number of the current attempt. Only a failure ends an attempt; a wait is part of it.</summary>
     public int Attempt { get; init; } = 1;
@@ -48,16 +48,9 @@ internal sealed record AttemptState(TimeSpan Spent, int Failures, int Waits, str
     public static AttemptState Of(ActivityExecutionContext context) => Find(context) ?? new(TimeSpan.Zero, Failures: 0, Waits: 0, Last: "");
 
     /// <summary>Null during the step's first attempt.</summary>
-    public static AttemptState? Find(ActivityExecutionContext context)
-    {
-        var json = context.GetProperty<string>(Property);
-        if (json is null)
-            return null;
+    public static AttemptState? Find(ActivityExecutionContext context) => context.Get(Property);
 
-        return JsonSerializer.Deserialize<AttemptState>(json);
-    }
-
-    public void Store(ActivityExecutionContext context) => context.SetProperty(Property, JsonSerializer.Serialize(this));
+    public void Store(ActivityExecutionContext context) => context.Set(Property, this);
 
     /// <summary>Counts an attempt that has failed or has to wait.</summary>
     public AttemptState After(AttemptResult attempt)

@@ -14,9 +14,9 @@ internal static class Causes
 
     public static Cause Of(Exception fault) => fault switch
     {
-        MasterplanException { Cause: Cause.OfNode known and not Cause.NodeNotReady } => known,
+        _ when Named(fault) is Cause.OfNode known and not Cause.NodeNotReady => known,
         _ when QuotesFullEtcd(fault.Message) => new Cause.EtcdFull(),
-        MasterplanException { Cause: { } known } => known,
+        _ when Named(fault) is { } known => known,
         ExoscaleException { Kind: ExoscaleErrorKind.Credentials } => new Cause.CloudCredentials(),
         ExoscaleException { Kind: ExoscaleErrorKind.Server or ExoscaleErrorKind.Unreachable } => new Cause.CloudUnavailable(),
         ExoscaleException => new Cause.CloudRefuses(),
@@ -43,6 +43,8 @@ internal static class Causes
         var kind = All.FirstOrDefault(cause => cause.Code == parts[0]) ?? new Cause.Other();
         return Create(kind.GetType(), parts.ElementAtOrDefault(1) ?? subject ?? "");
     }
+
+    private static Cause? Named(Exception fault) => (fault as MasterplanException)?.Cause ?? (fault as NotYetException)?.Progress.Cause;
 
     private static Cause Create(Type type, string subject)
     {

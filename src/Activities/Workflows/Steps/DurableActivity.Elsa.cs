@@ -4,14 +4,14 @@ namespace Masterplan.Activities.Workflows.Steps;
 
 public abstract partial class DurableActivity
 {
-    private const string InputsProperty = "Inputs";
+    private static readonly StepProperty<IDictionary<string, object>> InputsProperty = new("Inputs");
 
     // Elsa evaluates inputs again for each attempt, and each branch of a ParallelForEach then sees the last item. So the first are kept.
     static partial void KeepInputs(ActivityExecutionContext context)
     {
-        if (context.GetProperty<IDictionary<string, object>>(InputsProperty) is not { } inputs)
+        if (context.Get(InputsProperty) is not { } inputs)
         {
-            context.SetProperty(InputsProperty, new Dictionary<string, object>(context.ActivityState));
+            context.Set(InputsProperty, new Dictionary<string, object>(context.ActivityState));
             return;
         }
 

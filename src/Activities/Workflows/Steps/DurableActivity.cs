@@ -12,7 +12,7 @@ namespace Masterplan.Activities.Workflows.Steps;
 public abstract partial class DurableActivity : Activity
 {
     internal const string SkippedKey = "Skipped";
-    private const string AdvancedProperty = "Advanced";
+    private static readonly StepProperty<bool> AdvancedProperty = new("Advanced");
 
     private static readonly Meter Meter = new("Masterplan.Activities");
     private static readonly Counter<long> Retries = Meter.CreateCounter<long>("masterplan.step.retries", null,
@@ -179,10 +179,10 @@ public abstract partial class DurableActivity : Activity
     private static AttemptState CountTime(ActivityExecutionContext context)
     {
         var state = AttemptState.Of(context) with { Spent = StepClock.EndAttempt(context) };
-        if (!context.GetProperty<bool>(AdvancedProperty))
+        if (!context.Get(AdvancedProperty))
             return state;
 
-        context.SetProperty(AdvancedProperty, false);
+        context.Set(AdvancedProperty, false);
         return state with { ItemBeganAt = state.Spent };
     }
 
@@ -276,7 +276,7 @@ public abstract partial class DurableActivity : Activity
         Retries.Add(1, new("step", context.Activity.Type), new("reason", reason));
 
     /// <summary>A step that works through a list has finished an item. The next item gets the whole deadline.</summary>
-    internal static void RenewDeadline(ActivityExecutionContext context) => context.SetProperty(AdvancedProperty, true);
+    internal static void RenewDeadline(ActivityExecutionContext context) => context.Set(AdvancedProperty, true);
 
     /// <summary>How long the step has taken before this attempt.</summary>
     internal static TimeSpan Spent(ActivityExecutionContext context) => AttemptState.Of(context).Spent;

@@ -11,9 +11,9 @@ internal sealed record OwedDrain(string Run, string Node, bool IsForGood, string
     {
         foreach (var turn in Turn.Around(context))
         {
-            var isForGood = turn.GetProperty<bool>(Turn.DrainsForGoodKey);
-            if (isForGood || turn.GetProperty<bool>(Turn.DrainsKey))
-                yield return (new(run, turn.GetProperty<string>(Turn.NodeKey)!, isForGood, StayingOf(turn) ?? ""), turn);
+            var isForGood = turn.Get(Turn.DrainsForGoodKey);
+            if (isForGood || turn.Get(Turn.DrainsKey))
+                yield return (new(run, turn.Get(Turn.NodeKey)!, isForGood, StayingOf(turn) ?? ""), turn);
         }
 
         if (context.TryGetWorkflowInput<string>(Turn.DrainInput, out var text) && Parse(text) is { } calling)
@@ -32,7 +32,7 @@ internal sealed record OwedDrain(string Run, string Node, bool IsForGood, string
         ? new(run, node, forGood == bool.TrueString, staying)
         : null;
 
-    private static string? StayingOf(ActivityExecutionContext keeper) => keeper.GetProperty<string>(Turn.StayingKey);
+    private static string? StayingOf(ActivityExecutionContext keeper) => keeper.Get(Turn.StayingKey);
 
     private static ActivityExecutionContext RootOf(ActivityExecutionContext context) =>
         context.ParentActivityExecutionContext is { } parent ? RootOf(parent) : context;

@@ -1,3 +1,5 @@
+using Masterplan.Exoscale.Operations;
+
 namespace Masterplan.Activities.Workflows.Steps;
 
 /// <summary>The result of a step's work, or of a part of it: done, or not yet.</summary>
@@ -24,6 +26,9 @@ public sealed record Progress(bool IsDone, string Waiting = "", TimeSpan? Delay 
     /// <summary>Why the step waits. It chooses the nodes that a long wait looks at, and the remedy at the deadline.</summary>
     internal Cause? Cause { get; init; }
 
+    /// <summary>The operations of the cloud for which the step waits.</summary>
+    internal IReadOnlyList<CloudOrder> Orders { get; init; } = [];
+
     /// <summary>Done, with a bad verdict.</summary>
     internal static Progress No(BadOutcome outcome) => Done with { BadOutcome = outcome };
 
@@ -39,14 +44,14 @@ public sealed record Progress(bool IsDone, string Waiting = "", TimeSpan? Delay 
         NotYet(new Cause.NodeNotReady(node), waiting, delay);
 }
 
-/// <summary>Makes the step wait, from code that cannot return <see cref="Progress"/>.</summary>
-internal sealed class NotYetException(string waiting) : MasterplanException(waiting, isTransient: true)
+internal sealed record CloudOrder(Operation Operation, string What);
+
+/// <summary>Makes the step wait, from code that cannot return a result. It is no fault, so no handler of faults takes it.</summary>
+internal sealed class NotYetException(string waiting) : Exception(waiting)
 {
     public NotYetException(Cause cause, string waiting) : this(waiting) => Progress = Progress.NotYet(cause, waiting);
 
     public Progress Progress { get; private init; } = Progress.NotYet(waiting);
-
-    private protected override Cause? UsualCause => Progress.Cause;
 
     public static NotYetException Of(Progress progress) => new(progress.Waiting) { Progress = progress };
 }

@@ -3,7 +3,7 @@ namespace Masterplan.Activities.Workflows.Steps;
 /// <summary>The rules for steps inside a 'For each node' that only reads, and so has no safeguards.</summary>
 internal static class ReadingTurn
 {
-    public const string Key = "OnlyReads";
+    public static readonly StepProperty<bool> Key = new("OnlyReads");
 
     private static readonly TimeSpan UsualDeadline = TimeSpan.FromMinutes(30);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
@@ -13,7 +13,7 @@ internal static class ReadingTurn
         ["RunCommand", "RunJob", "GetObjects", "ListNodes", "WaitForCondition", "WaitForApproval", "CheckHealth", "SaveJournal"];
 
     public static bool Surrounds(ActivityExecutionContext context) =>
-        context.ParentActivityExecutionContext is { } owner && (owner.GetProperty<bool>(Key) || Surrounds(owner));
+        context.ParentActivityExecutionContext is { } owner && (owner.Get(Key) || Surrounds(owner));
 
     /// <summary>For a step that works on a cluster.</summary>
     public static bool Allows(Type step) => Reading.Contains(step.Name);

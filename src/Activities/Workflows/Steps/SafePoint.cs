@@ -3,8 +3,8 @@ namespace Masterplan.Activities.Workflows.Steps;
 /// <summary>Makes a cancel or a pause wait while the run must not stop. Only our runtime reads these workflow properties.</summary>
 internal static class SafePoint
 {
-    private const string Hold = "CancelHold";
-    private const string Requested = "CancelRequested";
+    private static readonly StepProperty<string> Hold = new("CancelHold");
+    private static readonly StepProperty<string> Requested = new("CancelRequested");
 
     /// <summary>Done once the hold is stored. Until then, the step must return the wait and change nothing.</summary>
     public static Progress Leave(ActivityExecutionContext context, string reason, string waiting)
@@ -12,7 +12,7 @@ internal static class SafePoint
         if (Has(context, Hold))
             return Progress.Done;
 
-        context.WorkflowExecutionContext.SetProperty(Hold, reason);
+        context.WorkflowExecutionContext.Set(Hold, reason);
         return Progress.NotYet(waiting, TimeSpan.Zero);
     }
 
@@ -24,9 +24,9 @@ internal static class SafePoint
     public static void Reach(ActivityExecutionContext context)
     {
         if (Has(context, Hold))
-            context.WorkflowExecutionContext.SetProperty(Hold, "");
+            context.WorkflowExecutionContext.Set(Hold, "");
     }
 
-    private static bool Has(ActivityExecutionContext context, string property) =>
-        context.WorkflowExecutionContext.GetProperty<string>(property) is { Length: > 0 };
+    private static bool Has(ActivityExecutionContext context, StepProperty<string> property) =>
+        context.WorkflowExecutionContext.Get(property) is { Length: > 0 };
 }

@@ -9,6 +9,8 @@ namespace Masterplan.Activities.Workflows.Steps;
 /// <remarks>One step may change several nodes side by side, so each access locks the context.</remarks>
 internal sealed class StepTimer(ActivityExecutionContext context, string property)
 {
+    private readonly StepProperty<string> _start = new(property);
+
     public bool IsRunning => FindStart() is not null;
 
     /// <summary>Zero if the timer is not running.</summary>
@@ -55,21 +57,14 @@ internal sealed class StepTimer(ActivityExecutionContext context, string propert
 
     private TimeSpan? FindStart()
     {
-        lock (context)
-        {
-            var stored = context.GetProperty<string>(property);
-            if (string.IsNullOrEmpty(stored))
-                return null;
+        var stored = context.Get(_start);
+        if (string.IsNullOrEmpty(stored))
+            return null;
 
-            return TimeSpan.Parse(stored, CultureInfo.InvariantCulture);
-        }
+        return TimeSpan.Parse(stored, CultureInfo.InvariantCulture);
     }
 
-    private void Store(string start)
-    {
-        lock (context)
-            context.SetProperty(property, start);
-    }
+    private void Store(string start) => context.Set(_start, start);
 }
 
 /// <summary>A step's own time. It stands still while the host is down or the run is paused.</summary>

@@ -4,11 +4,11 @@ namespace Masterplan.Activities.Workflows.Steps;
 internal static class Turn
 {
     /// <summary>Our runtime copies this property into the journal of every step below its owner.</summary>
-    public const string NodeKey = "ForNode";
+    public static readonly StepProperty<string> NodeKey = new("ForNode");
 
-    public const string ClusterKey = "ForCluster";
+    public static readonly StepProperty<string> ClusterKey = new("ForCluster");
 
-    public const string ReasonKey = "ForReason";
+    public static readonly StepProperty<string> ReasonKey = new("ForReason");
 
     /// <summary>The workflows that a turn calls, directly or not, get its node as this input.</summary>
     public const string CallerInput = "InTurnOf";
@@ -17,15 +17,15 @@ internal static class Turn
     public const string DrainInput = "DrainOfTurn";
 
     /// <summary>The pods that the turn's last complete drain has left on purpose.</summary>
-    public const string StayingKey = "StayingPods";
+    public static readonly StepProperty<string> StayingKey = new("StayingPods");
 
     /// <summary>A turn that must hold the reboot lock has this property.</summary>
-    public const string RebootsKey = "Reboots";
+    public static readonly StepProperty<bool> RebootsKey = new("Reboots");
 
     /// <summary>A turn that must drain its node has one of these properties.</summary>
-    public const string DrainsKey = "Drains";
+    public static readonly StepProperty<bool> DrainsKey = new("Drains");
 
-    public const string DrainsForGoodKey = "DrainsForGood";
+    public static readonly StepProperty<bool> DrainsForGoodKey = new("DrainsForGood");
 
     public const string OfRunbook = "runbook";
 
@@ -51,7 +51,7 @@ internal static class Turn
         if (NameLoop.NameFor(context) is { } cluster)
             return cluster;
 #endif
-        return owner.GetProperty<string>(ClusterKey) ?? ClusterOf(owner);
+        return owner.Get(ClusterKey) ?? ClusterOf(owner);
     }
 
     /// <summary>The turns around this step in its own workflow, from the innermost.</summary>
@@ -59,20 +59,20 @@ internal static class Turn
     {
         for (var owner = context.ParentActivityExecutionContext; owner is not null; owner = owner.ParentActivityExecutionContext)
         {
-            if (owner.GetProperty<string>(NodeKey) is not null)
+            if (owner.Get(NodeKey) is not null)
                 yield return owner;
         }
     }
 
     /// <summary>The turn may have the name as it was typed, such as worker-1.</summary>
     public static bool IsOf(ActivityExecutionContext turn, string cluster, string node) =>
-        turn.GetProperty<string>(NodeKey) is var typed && (typed == node || $"{cluster}-{typed}" == node);
+        turn.Get(NodeKey) is var typed && (typed == node || $"{cluster}-{typed}" == node);
 
-    private static string? Find(ActivityExecutionContext context, string key)
+    private static string? Find(ActivityExecutionContext context, StepProperty<string> key)
     {
         if (context.ParentActivityExecutionContext is not { } owner)
             return null;
 
-        return owner.GetProperty<string>(key) ?? Find(owner, key);
+        return owner.Get(key) ?? Find(owner, key);
     }
 }

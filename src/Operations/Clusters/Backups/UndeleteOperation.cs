@@ -170,7 +170,7 @@ internal sealed class UndeleteOperation : Operation
             var differences = await BackupDiff.ReadAsync(await scope.OfClusterAsync(), EtcdBackups.Latest);
             return differences.Where(one => one.Change == ObjectDifference.Deleted).Take(MostOffers).Select(Offer);
         }
-        catch (MasterplanException)
+        catch (Exception exception) when (exception is MasterplanException or NotYetException)
         {
             // The plan reports why no backup can be read.
             return [];

@@ -81,13 +81,13 @@ internal sealed class CannedResults(ISharedStore store, HostSetup host) : ICanne
         var run = context.WorkflowExecutionContext;
         foreach (var (index, result) in (await ReadAsync(context)).Index())
         {
-            var key = $"Mock {index} of {result.Step} for {node ?? cluster}";
-            var uses = run.GetProperty<int>(key);
+            var key = new StepProperty<int>($"Mock {index} of {result.Step} for {node ?? cluster}");
+            var uses = run.Get(key);
             if (result.Step != context.Activity.Id || !result.IsFor(cluster, node) || uses >= result.Times)
                 continue;
 
             if (result.Times is not null)
-                run.SetProperty(key, uses + 1);
+                run.Set(key, uses + 1);
             context.AddExecutionLogEntry("Warning", "This rehearsal has used mocks.");
             return result;
         }

@@ -39,7 +39,7 @@ internal sealed class ProgramCleanup(IServiceProvider services, ClusterRegistry 
 
     private async Task StopAsync(ActivityExecutionRecord step, CancellationToken cancellationToken)
     {
-        if (RunDetail.Noted(step, Turn.ClusterKey) is not { } cluster)
+        if (RunDetail.Noted(step, Turn.ClusterKey.Name) is not { } cluster)
             return;
 
         var plan = await registry.PlanAsync(cluster, cancellationToken);
@@ -53,7 +53,7 @@ internal sealed class ProgramCleanup(IServiceProvider services, ClusterRegistry 
             return;
         }
 
-        var name = RunDetail.Noted(step, Turn.NodeKey)!;
+        var name = RunDetail.Noted(step, Turn.NodeKey.Name)!;
         try
         {
             await using var node = await scope.OpenAsync(name);

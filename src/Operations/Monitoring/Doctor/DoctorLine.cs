@@ -49,7 +49,8 @@ internal sealed record DoctorLine(string Check, string Status, string Message, s
         {
             return await look(check).WaitAsync(Patience, scope.Clock, scope.CancellationToken);
         }
-        catch (Exception exception) when (exception is MasterplanException or ExoscaleException or HttpRequestException or TimeoutException)
+        catch (Exception exception)
+            when (exception is MasterplanException or NotYetException or ExoscaleException or HttpRequestException or TimeoutException)
         {
             return Unknown(check, exception.Message, "Check this host's network and its key's policy, then ask again.");
         }

@@ -33,7 +33,7 @@ internal sealed partial class Adviser(Incident incident, string? cluster, string
         Cause.MachineSilent(var node) => new([Restart(node), .. IfLost(node)]),
         Cause.MachineDeleted(var node) => Deleted(node),
         Cause.MachineMoved => Rebuild("To adopt the new address,"),
-        Cause.MemberMoved => new(new Run(Remedy.Always, "To bring etcd's members together again,", new Hint("recover", _name))),
+        Cause.MemberMoved => new(new Run(Remedy.AddressChanged, "To reunite etcd's members,", new Hint("recover", _name))),
         Cause.QuorumLost => new(Recover("Too few masters are left for a quorum. To rebuild them from the newest data,")),
         Cause.NodeUnreachable(var node) => Unreachable(node),
         Cause.NodeNotReady(var node) => NotReady(node),

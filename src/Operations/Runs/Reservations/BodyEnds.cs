@@ -18,7 +18,7 @@ internal sealed class BodyEnds(
 
     public async Task ReleaseAsync(EndedBody body)
     {
-        var run = await instances.GetAsync(ClusterScope.RunOf(body.Root));
+        var run = await instances.GetAsync(CallingRun.Of(body.Root));
         var known = await services.GetRequiredService<ClusterRegistry>().ListAsync(CancellationToken.None);
         var failures = new List<Exception>();
         foreach (var cluster in known.Select(one => one.Name).Where(name => name == run.CorrelationId || run.Tags.Contains(name)))

@@ -20,7 +20,7 @@ internal sealed class GateCleanup(IServiceProvider services, IDbContextFactory<C
         if (context.Activity is not PassGate)
             return;
 
-        var (run, accepted) = (ClusterScope.RunOf(context), GateState.Of(context).Problems);
+        var (run, accepted) = (CallingRun.Of(context), GateState.Of(context).Problems);
         foreach (var baseline in await ListAsync(run, CancellationToken.None))
         {
             var scope = await ScopeAsync(run, baseline, CancellationToken.None);

@@ -19,7 +19,7 @@ internal sealed class LossApprovals(
     /// <summary>An input of the operations that a step starts. No start has checked the losses of their plans.</summary>
     public const string StartedByStepKey = "StartedByStep";
 
-    private const string WaitsProperty = "WaitsForApproval";
+    private static readonly StepProperty<bool> WaitsProperty = new("WaitsForApproval");
 
     private static readonly TimeSpan Expiry = TimeSpan.FromDays(1);
 
@@ -68,7 +68,7 @@ internal sealed class LossApprovals(
         if (open.Count > 0)
             throw await WaitOrStopAsync(scope, await FindOrAskAsync(scope, loss with { Items = open }, asker, operation), operation);
 
-        if (context.GetProperty<bool>(WaitsProperty))
+        if (context.Get(WaitsProperty))
             await ContinueAsync(scope, DecisionOf(granted[0]));
     }
 
@@ -159,7 +159,7 @@ internal sealed class LossApprovals(
 
     private static NotYetException Wait(ActivityExecutionContext context, Progress progress)
     {
-        context.SetProperty(WaitsProperty, true);
+        context.Set(WaitsProperty, true);
         DurableActivity.RenewDeadline(context);
         return NotYetException.Of(progress with { IsUnlimited = true });
     }
@@ -186,7 +186,7 @@ internal sealed class LossApprovals(
             && work.Without([own.Id]).Ask(own.Workflow).Refusal is { } refusal)
             throw Wait(scope.Context, Progress.NotYet(refusal));
 
-        scope.Context.SetProperty(WaitsProperty, false);
+        scope.Context.Set(WaitsProperty, false);
         scope.Context.AddExecutionLogEntry("Decided", decision);
         DurableActivity.RenewDeadline(scope.Context);
     }

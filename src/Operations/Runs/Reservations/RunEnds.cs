@@ -88,7 +88,7 @@ internal sealed class RunEnds(
     {
         var cluster = context.GetWorkflowInput<string>("Cluster");
         if (!string.IsNullOrEmpty(cluster) && context.GetWorkflowInput<string>("Node") is [_, ..] node)
-            await Cleanup.EndTurnAsync(cluster, ClusterScope.RunOf(context), node);
+            await Cleanup.EndTurnAsync(cluster, CallingRun.Of(context), node);
     }
 
     public async Task UndoAsync(ClusterScope scope)

@@ -24,6 +24,8 @@ internal sealed class FakeCloud : IClouds, IExoscaleApi, IInstanceTypeApi, IOper
 
     private readonly Dictionary<Guid, Func<Operation>> operations = [];
 
+    public IExoscaleApi ReadOnly(Func<string, Exception> refusal) => this;
+
     public FakeCloud(TimeProvider clock) => (Machines, Groups) = (new(this, clock), new(this));
 
     public FakeInstances Machines { get; }

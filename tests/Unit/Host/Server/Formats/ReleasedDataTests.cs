@@ -7,6 +7,7 @@ using Masterplan.Operations.Access;
 using Masterplan.Operations.Setup;
 using Masterplan.Releases;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Host.Tests.Server.Formats;

@@ -6,39 +6,35 @@ using Masterplan.Exoscale.Operations;
 
 namespace Masterplan.Activities.Cloud;
 
-/// <summary>The result of one look at the cloud: operations that were ordered, something to wait for, or nothing left to do.</summary>
-internal sealed record CloudStep(IReadOnlyList<(Operation Operation, string What)> Changes, string Awaited = "")
+/// <summary>Orders changes of the cloud. The step then waits for their operations, and looks at the cloud again.</summary>
+internal static class CloudOrders
 {
     // Instances that fail to start are replaced a few times. After more orders, the cloud probably does not list what it created.
     private const int MostOrders = 5;
 
-    public static CloudStep Settled { get; } = new([]);
-
-    public bool IsSettled => Changes.Count == 0 && Awaited.Length == 0;
-
-    public static async Task<CloudStep> FoundAsync(ClusterScope scope, string kind, string name, string id, string? address = null)
+    public static async Task<Progress> FoundAsync(ClusterScope scope, string kind, string name, string id, string? address = null)
     {
         await scope.RecordAsync(kind, name, id, address);
-        return Settled;
+        return Progress.Done;
     }
 
-    /// <summary>In a preview, a change is settled at once, so that the step continues with its next decision.</summary>
-    internal static async Task<CloudStep> ChangeAsync(
+    /// <summary>In a preview, a change is done at once, so that the step continues with its next decision.</summary>
+    internal static async Task<Progress> ChangeAsync(
         ClusterScope scope, Change change, Func<Task<Operation>> begin)
     {
         var operation = await scope.ChangeAsync([change], begin);
         if (scope.Preview is not null)
-            return Settled;
+            return Progress.Done;
 
-        return new([(operation, change.What)]);
+        return Of([new(operation, change.What)]);
     }
 
-    internal static Task<CloudStep> CreateAsync(
+    internal static Task<Progress> CreateAsync(
         ClusterScope scope, string name, Change change, Func<Task<Operation>> begin) =>
         CreateAsync(scope, change.Data.Kind, name, change, begin);
 
     /// <summary>The ledger has the name before the request, and the id after it.</summary>
-    private static async Task<CloudStep> CreateAsync(
+    private static async Task<Progress> CreateAsync(
         ClusterScope scope, string kind, string name, Change change, Func<Task<Operation>> begin)
     {
         var orders = await scope.Service<ChangeLog>().TimesAsync(scope.Run, change, scope.CancellationToken);
@@ -52,22 +48,22 @@ internal sealed record CloudStep(IReadOnlyList<(Operation Operation, string What
 
         await scope.AnnounceAsync(kind, name);
         var step = await ChangeAsync(scope, change, begin);
-        if (!step.IsSettled)
-            await scope.RecordAsync(kind, name, step.Changes[0].Operation.ReferenceId.ToString());
+        if (!step.IsDone)
+            await scope.RecordAsync(kind, name, step.Orders[0].Operation.ReferenceId.ToString());
         return step;
     }
 
     /// <summary>Begins independent changes before it waits for any. If a later one cannot begin, the next attempt reports why.</summary>
-    internal static async Task<CloudStep> ChangeAllAsync<T>(
+    internal static async Task<Progress> ChangeAllAsync<T>(
         ClusterScope scope, IReadOnlyList<T> wanted, Func<T, Task<Operation>> begin, Func<T, Change> change)
     {
-        var begun = new List<(Operation, string)>();
+        var begun = new List<CloudOrder>();
         foreach (var one in wanted)
         {
             try
             {
                 var step = await ChangeAsync(scope, change(one), () => begin(one));
-                begun.AddRange(step.Changes);
+                begun.AddRange(step.Orders);
             }
             catch (ExoscaleException) when (begun.Count > 0)
             {
@@ -75,8 +71,12 @@ internal sealed record CloudStep(IReadOnlyList<(Operation Operation, string What
             }
         }
 
-        return new(begun);
+        return Of(begun);
     }
 
-    public static CloudStep Waiting(string what) => new([], what);
+    /// <summary>For a state of a resource that ends by itself.</summary>
+    public static Progress Wait(string what) => Progress.NotYet(new Cause.CloudRefuses(), what, OperationPolling.Delay(TimeSpan.Zero));
+
+    private static Progress Of(List<CloudOrder> orders) =>
+        orders.Count == 0 ? Progress.Done : Wait(orders[0].What) with { Orders = orders };
 }
