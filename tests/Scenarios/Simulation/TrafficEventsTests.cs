@@ -66,6 +66,11 @@ public sealed class TrafficEventsTests
         .ShouldReachAsync("stops masquerading | restart flanneld");
 
     [Fact]
+    [Trait("Needs", "time")]
+    public Task A_restore_restarts_the_agents_of_one_worker_at_a_time() =>
+        Script.Of(masters: 1, "backup; restore").ShouldReachAsync("cluster-restore has succeeded");
+
+    [Fact]
     [Trait("Length", "long")]
     public Task A_node_without_kube_proxy_is_named_beside_another_fault()
     {

@@ -135,7 +135,7 @@ internal sealed class RestartQueue(ClusterScope scope)
     private List<Place> Take(string node, bool isRestarting = false) => _reservations.Change<List<Place>>(_key, stored =>
     {
         var places = OfRun(stored);
-        if (!isRestarting && WaitAmong(places, node) is not null)
+        if (!isRestarting && !WaitAmong(places, node).IsDone)
             return places;
 
         var earlier = places.Find(place => place.Node == node && (isRestarting || place.ExpiresAt > Now));
