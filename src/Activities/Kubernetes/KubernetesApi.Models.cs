@@ -1,5 +1,6 @@
 using System.Net;
 using k8s;
+using k8s.Autorest;
 using k8s.Models;
 
 namespace Masterplan.Activities.Kubernetes;
@@ -89,6 +90,31 @@ internal sealed partial class KubernetesApi
         catch (KubernetesException refusal) when (refusal.Answer is (HttpStatusCode.TooManyRequests, var budget))
         {
             return budget;
+        }
+    }
+
+    /// <summary>For a user's own activity. It reports errors as KubernetesClient's manual says.</summary>
+    public IKubernetes CreateClient(CancellationToken attempt) => new OwnClient(http, attempt);
+
+    private sealed class OwnClient(HttpClient connection, CancellationToken attempt)
+        : k8s.Kubernetes(new() { Host = $"{connection.BaseAddress}", DisableHttp2 = true })
+    {
+        protected override async Task<HttpResponseMessage> SendRequestRaw(
+            string requestContent, HttpRequestMessage httpRequest, CancellationToken cancellationToken)
+        {
+            using var both = CancellationTokenSource.CreateLinkedTokenSource(attempt, cancellationToken);
+            var response = await connection.SendAsync(httpRequest, both.Token);
+            response.RequestMessage = httpRequest;
+            if (response.IsSuccessStatusCode)
+                return response;
+
+            var body = await response.Content.ReadAsStringAsync(both.Token);
+            var request = $"{httpRequest.Method} '{httpRequest.RequestUri!.AbsolutePath}'";
+            throw new HttpOperationException($"{request} failed with status {response.StatusCode:D}: {Message(body)}")
+            {
+                Request = new(httpRequest, requestContent),
+                Response = new(response, body),
+            };
         }
     }
 

@@ -1,4 +1,3 @@
-using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Json;
 
 namespace Masterplan.Operations.Steering;

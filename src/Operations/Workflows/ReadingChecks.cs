@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Operations.Workflows;
@@ -22,7 +23,9 @@ internal static partial class ReadingChecks
             return ClusterSteps.StartsWorkflow(step);
 
         var command = RunbookChecks.Quoted().Replace(RunbookChecks.WrittenText(step["command"]) ?? "", "_");
-        return !ReadingTurn.Allows(type) || Disruption().IsMatch(command);
+
+        // A user's own activity is refused when it makes a change.
+        return !ClusterActivity.IsOwn(type) && (!ReadingTurn.Allows(type) || Disruption().IsMatch(command));
     }
 
     [GeneratedRegex("""

@@ -17,7 +17,7 @@ internal static partial class ReferenceChecks
     public static IEnumerable<string> NeededInputs(JsonObject document) =>
         from step in DefinitionNodes.All(document["root"])
         let type = $"{step["type"]}"
-        where type.StartsWith("Masterplan.", StringComparison.Ordinal) || HttpRequests.Contains(type) || type == Response
+        where StepReach.TypeOf(step) is not null || HttpRequests.Contains(type) || type == Response
         from input in step
         from reference in ReferencesOf(input.Value)
         where reference.Groups["source"].Value == "input"

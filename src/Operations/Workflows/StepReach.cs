@@ -1,6 +1,7 @@
 using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Definitions.Assemblies;
 
 namespace Masterplan.Operations.Workflows;
 
@@ -17,6 +18,9 @@ internal static class StepReach
         .DistinctBy(type => type.Name)
         .ToDictionary(type => $"Masterplan.{type.Name}");
 
+    /// <summary>Null unless the step is one of Masterplan's activities, or of a user's.</summary>
+    public static Type? TypeOf(JsonObject step) => Types.GetValueOrDefault($"{step["type"]}") ?? ActivityFolder.TypeOf($"{step["type"]}");
+
     public static bool TouchesCluster(Type step)
     {
         if (step.Assembly == typeof(DurableActivity).Assembly)
@@ -25,15 +29,15 @@ internal static class StepReach
         return step.IsSubclassOf(typeof(NamedClusterActivity));
     }
 
-    public static bool TouchesCluster(JsonObject step) => Types.TryGetValue($"{step["type"]}", out var type) && TouchesCluster(type);
+    public static bool TouchesCluster(JsonObject step) => TypeOf(step) is { } type && TouchesCluster(type);
 
     public static bool MayChangeCluster(JsonObject step)
     {
-        if (!Types.TryGetValue($"{step["type"]}", out var type) || !TouchesCluster(type))
+        if (TypeOf(step) is not { } type || !TouchesCluster(type))
             return false;
 
         var onlyWaits = type.IsAssignableTo(typeof(IUnplanned)) && type.Name.StartsWith("WaitFor", StringComparison.Ordinal);
-        return !onlyWaits && !Reading.Contains(type.Name);
+        return ClusterActivity.IsOwn(type) || (!onlyWaits && !Reading.Contains(type.Name));
     }
 
     /// <summary>The step, and all steps of the workflows that it embeds or calls. Null stands for a workflow that is not known.</summary>

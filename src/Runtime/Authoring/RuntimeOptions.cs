@@ -11,6 +11,9 @@ public sealed record RuntimeOptions
     /// <summary>If true, a PostgreSQL server that accepts no writes is waited for like one that is away. Otherwise, writes fail.</summary>
     public bool WaitsWhileReadOnly { get; init; }
 
+    /// <summary>The folder with the assemblies of users' own activities.</summary>
+    public string? ActivityFolder { get; init; }
+
     /// <summary>Activities mostly wait for I/O, so this exceeds the number of cores.</summary>
     public int MaxConcurrency { get; init; } = 64;
 

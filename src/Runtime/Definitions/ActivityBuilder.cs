@@ -1,5 +1,6 @@
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.Verdicts;
+using Masterplan.Runtime.Definitions.Assemblies;
 using Masterplan.Runtime.Definitions.Expressions;
 using Masterplan.Runtime.Json;
 
@@ -25,7 +26,7 @@ internal sealed class ActivityBuilder(DefinitionReader reader, DefinitionScope s
         var used = type is null || reader.Registry.Find(type) is { WorkflowDefinitionId: null } ? null : reader.Workflows.Resolve(json);
         if ((used?.Descriptor ?? (type is null ? null : reader.Registry.Find(type))) is not { } descriptor)
         {
-            Scope.Fault($"{path}.type", type is null ? "The activity has no type." : $"The activity type '{type}' is unknown.");
+            RefuseType(type, $"{path}.type");
             return null;
         }
 
@@ -50,6 +51,16 @@ internal sealed class ActivityBuilder(DefinitionReader reader, DefinitionScope s
 
         _parent = parent;
         return activity;
+    }
+
+    private void RefuseType(string? type, string path)
+    {
+        if (type is null)
+            Scope.Fault(path, "The activity has no type.");
+        else if (ActivityFolder.MayDefine(type))
+            Scope.Fault(path, $"The activity type '{type}' is unknown. {reader.Folder.ExplainAbsence()}", missingActivity: type);
+        else
+            Scope.Fault(path, $"The activity type '{type}' is unknown.");
     }
 
     public Activity? BuildBelow(ActivityNode parent, JsonNode? node, string path)

@@ -1,11 +1,12 @@
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Definitions.Assemblies;
 using Masterplan.Runtime.Definitions.Expressions;
 
 namespace Masterplan.Runtime.Definitions;
 
 internal sealed class DefinitionReader(
-    IActivityRegistry registry, WorkflowActivities workflows, ExpressionChecker expressions, RuntimeOptions runtime)
+    IActivityRegistry registry, ActivityFolder folder, WorkflowActivities workflows, ExpressionChecker expressions, RuntimeOptions runtime)
 {
     private static readonly JsonDocumentOptions Lenient = new(
         )
@@ -17,9 +18,11 @@ internal sealed class DefinitionReader(
 
     public RuntimeOptions Options => runtime;
 
+    public ActivityFolder Folder => folder;
+
     /// <summary>A reader for definitions that are published together, and may embed each other.</summary>
     public DefinitionReader With(IEnumerable<JsonObject> staged) =>
-        new(registry, workflows.With(staged), expressions, runtime);
+        new(registry, folder, workflows.With(staged), expressions, runtime);
 
     public static JsonObject Parse(string json, string name)
     {
@@ -154,7 +157,7 @@ internal sealed class DefinitionReader(
             AddFrames(node, document);
         outer.UsedRecordOutputs |= scope.UsedRecordOutputs;
         foreach (var fault in scope.Faults)
-            outer.Fault(path, $"In the workflow '{workflow.DefinitionId}' that is used here: {fault}");
+            outer.Fault(path, $"In the workflow '{workflow.DefinitionId}' that is used here: {fault}", fault.MissingActivity);
         return scope.Faults.Count == 0 ? workflow : null;
     }
 
@@ -199,6 +202,9 @@ public sealed class DefinitionException(string definition, IReadOnlyList<Definit
     : RuntimeException($"Workflow definition '{definition}' cannot be used:{string.Concat(faults.Select(fault => $"\n  {fault}"))}")
 {
     public IReadOnlyList<DefinitionFault> Faults { get; } = faults;
+
+    /// <summary>The first of the user's own activities that this host lacks.</summary>
+    public string? MissingActivity => Faults.Select(fault => fault.MissingActivity).FirstOrDefault(type => type is not null);
 }
 
 public sealed class DefinitionInUseException(string definitionId, int version, string userDefinitionId)

@@ -24,7 +24,8 @@ internal sealed class DefinitionScope(ExpressionChecker expressions)
 
     public bool UsedRecordOutputs { get; set; }
 
-    public void Fault(string path, string message) => _faults.Add(new DefinitionFault(path, message));
+    public void Fault(string path, string message, string? missingActivity = null) =>
+        _faults.Add(new DefinitionFault(path, message) { MissingActivity = missingActivity });
 
     public void Enter(IReadOnlyCollection<Variable> variables) => _variables.Push(variables);
 
@@ -105,6 +106,9 @@ public sealed record DefinitionFault(string Path, string Message)
 {
     /// <summary>Set by publishing, if the path leads into a step.</summary>
     public FaultyStep? Step { get; init; }
+
+    /// <summary>The type of a user's own activity that this host has not loaded.</summary>
+    internal string? MissingActivity { get; init; }
 
     public override string ToString() => Step is null ? $"{Path}: {Message}" : $"step '{Step.Name}' at {Path}: {Message}";
 }

@@ -18,6 +18,9 @@ internal sealed class BlockedRuns(RuntimeStore store, ExecutionServices services
     public static bool Blocks(Exception error, StoreEngine engine) =>
         error is not (DbException or StoreException or OperationCanceledException or ObjectDisposedException) && !engine.IsAwayFor(error);
 
+    /// <summary>Such a run is not lost, because its user can bring the activity back.</summary>
+    public static bool LacksActivity(Exception error) => error is DefinitionException { MissingActivity: not null };
+
     public static string Describe(WorkflowInstance run, Exception error)
     {
         var cause = error is DefinitionException { Faults: var faults } ? string.Join(" ", faults) : error.Message;
@@ -62,7 +65,7 @@ internal sealed class BlockedRuns(RuntimeStore store, ExecutionServices services
         {
             workflow.Checkpoint.DoneWorkItems.AddRange(loaded.WorkItems.Where(IsRequest).Select(item => item.Id));
             if (!wasBlocked)
-                Block(workflow, error);
+                Block(workflow, error, scope.GetRequiredService<RuntimeOptions>().CauseOf(workflow.RootContext, error));
             workflow.Checkpoint.Release = true;
             workflow.Checkpoint.Events.Add(RunEvent.OfInstance(loaded.Row, "WorkflowSuspended", workflow.Now));
         }
@@ -75,14 +78,18 @@ internal sealed class BlockedRuns(RuntimeStore store, ExecutionServices services
     /// <summary>The other items wait, as they do in a paused run.</summary>
     private static bool IsRequest(WorkItemRow item) => item.Kind is not (WorkItemKind.ResumeBookmark or WorkItemKind.ChildEnded);
 
-    private static void Block(WorkflowExecutionContext workflow, Exception error)
+    private static void Block(WorkflowExecutionContext workflow, Exception error, string? cause)
     {
         var (run, root, message) = (workflow.Instance, workflow.RootContext, Describe(workflow.Instance, error));
         (run.IsPaused, run.SubStatus) = (true, WorkflowSubStatus.Interrupted);
         run.IncidentCount++;
         root.AddExecutionLogEntry("Blocked", message);
+        var type = LacksActivity(error) ? nameof(DefinitionException) : IncidentType;
         workflow.Checkpoint.NewIncidents.Add(new(
             IdentityGenerator.GenerateId(), run.Id, run.RootInstanceId, root.Id, root.Activity.Id, root.NodeId, root.Activity.Type,
-            run.DefinitionId, message, IncidentType, error.ToString(), workflow.Now));
+            run.DefinitionId, message, type, error.ToString(), workflow.Now)
+        {
+            Cause = cause,
+        });
     }
 }

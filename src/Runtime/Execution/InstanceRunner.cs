@@ -18,6 +18,7 @@ internal sealed class InstanceRunner(
     StoreHealth health,
     StoreAvailability availability,
     ConcurrencyLimit limit,
+    DeclinedRuns declined,
     ILogger<InstanceRunner> log)
 {
     public async Task RunAsync(RunSlot slot, CancellationToken stopping)
@@ -87,6 +88,11 @@ internal sealed class InstanceRunner(
         {
             var graph = await graphs.GetAsync(loaded.Row.DefinitionVersionId);
             workflow = InstanceRestorer.Restore(loaded, graph, scope.ServiceProvider, slot.Cancellation.Token);
+        }
+        catch (Exception e) when (BlockedRuns.LacksActivity(e) && declined.TryDecline(loaded.Row))
+        {
+            await store.ReleaseAsync(loaded.Row);
+            return;
         }
         catch (Exception e) when (BlockedRuns.Blocks(e, store.Engine))
         {

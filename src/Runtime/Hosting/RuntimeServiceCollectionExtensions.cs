@@ -3,6 +3,7 @@ using Masterplan.Runtime.Activities;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Definitions.Assemblies;
 using Masterplan.Runtime.Definitions.Expressions;
 using Masterplan.Runtime.Execution;
 using Masterplan.Runtime.Execution.Hosts;
@@ -93,6 +94,8 @@ public static class RuntimeServiceCollectionExtensions
         services.AddSingleton<JavaScriptEngine>();
         services.AddSingleton<ExpressionChecker>();
         services.AddSingleton<DefinitionChanges>();
+        services.AddSingleton<ActivityFolder>();
+        services.AddSingleton<DeclinedRuns>();
         services.AddSingleton<WorkflowActivities>();
         services.AddSingleton<DefinitionReader>();
         services.AddSingleton<WorkflowGraphs>();

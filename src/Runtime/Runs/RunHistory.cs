@@ -49,7 +49,8 @@ internal sealed class RunHistory(RuntimeStore store, WorkflowGraphs graphs) : IR
             }
             catch (Exception e) when (BlockedRuns.Blocks(e, store.Engine))
             {
-                return BlockedRuns.Describe(run, e);
+                if (!BlockedRuns.LacksActivity(e))
+                    return BlockedRuns.Describe(run, e);
             }
         }
 

@@ -12,6 +12,7 @@ using Masterplan.Operations.Monitoring.Status;
 using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Definitions.Assemblies;
 
 namespace Masterplan.Server.Api;
 
@@ -58,6 +59,7 @@ internal static class DoctorEndpoint
         var definitions = services.GetRequiredService<IWorkflowDefinitions>();
         foreach (var workflow in await definitions.ListAsync(VersionOptions.Published, token))
             lines.AddRange(WorkflowChecks.Of(workflow, definitions));
+        lines.AddRange(WorkflowChecks.Of(services.GetRequiredService<ActivityFolder>()));
 
         // Nobody has chosen the defaults, whose operatorCidrs serve only a rehearsal.
         if (known is null && request.Spec is null)

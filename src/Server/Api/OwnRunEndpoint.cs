@@ -1,6 +1,6 @@
 using System.ComponentModel;
 using Masterplan.Activities.Clusters.Records;
-using Masterplan.Activities.Workflows.Runbooks;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Runbooks;
@@ -97,7 +97,7 @@ internal static class OwnRunEndpoint
         if (canned is not null)
         {
             // Viewers can read a run's input.
-            var mask = StepValues.MaskOf(services.GetRequiredService<ClusterSecrets>(), name);
+            var mask = SecretMasks.MaskOf(services.GetRequiredService<ClusterSecrets>(), name);
             inputs[CannedResults.InputKey] = JsonSerializer.Serialize(canned.Results.Select(result => result.Masked(mask.Hide)));
         }
 

@@ -1,4 +1,3 @@
-using Masterplan.Activities.Clusters.Records;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Setup;
 

@@ -79,6 +79,7 @@ internal static class HostServices
         .AddSingleton<HealthRequests>()
         .AddSingleton<Activities.Health.IHealthRequests>(provider => provider.GetRequiredService<HealthRequests>())
         .AddSingleton<IRunAnnouncer, RunWebhooks>()
+        .AddSingleton(provider => new OwnConnections(GuardedRequests.Create(provider.GetRequiredService<RuntimeOptions>())))
         .AddSingleton<IWebhookSender, WebhookSender>()
         .AddSingleton<INotificationSender, NotificationSender>()
         .AddSingleton<IProblemReports, ProblemReports>()
@@ -102,6 +103,7 @@ internal static class HostServices
             DatabasePath = folder.Database,
             PostgresConnection = settings.Postgres,
             IsExclusive = !settings.IsShared,
+            ActivityFolder = Settings.Variable("MASTERPLAN_ACTIVITIES") is { Length: > 0 } own ? Path.GetFullPath(own) : null,
             FaultOnIncident = true,
             InheritedInput = CallingRun.InheritedInput,
             CurrentStarter = () => Caller.Current?.ToJson(),
@@ -110,7 +112,7 @@ internal static class HostServices
             PublishingCheck = ClusterSource.Check,
             DocumentCheck = (document, kinds) => RunbookChecks.Of(document, kinds).Concat(MarkChecks.Faults(document)),
             CallChecks = [OpenEndpoints.Faults, JoinChecks.Faults],
-            SuspendsWith = RunbookChecks.Covers,
+            SuspendsWith = step => RunbookChecks.Covers(step) || ClusterActivity.IsOwn(step),
             CauseOf = CauseOf,
             ExpandsReferences = (step, input) => InputReferences.UseOf(step, input) == ReferenceUse.ByRuntime,
             FiresSchedules = firesSchedules,

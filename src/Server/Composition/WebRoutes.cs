@@ -73,7 +73,7 @@ internal static class WebRoutes
         services.AddApiDocument();
         if (setup.AutoscalerPort is not null)
             AutoscalerServer.AddTo(services);
-        services.AddHostedService<TriggerWatch>().AddHostedService<FreePortWatch>();
+        services.AddHostedService<TriggerWatch>().AddHostedService<FreePortWatch>().AddHostedService<ActivityWatch>();
         services.AddServerWatch(setup.Heartbeat);
         services.AddSignalR().AddJsonProtocol(json => json.PayloadSerializerOptions = ElsaJson.Options);
         return services.AddSingleton<ObservedInstances>().AddHostedService<InstanceBroadcast>().AddHostedService<HostGauges>()

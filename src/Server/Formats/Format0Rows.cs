@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Records.Migrations;
-using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Operations.Access;
 using Masterplan.Runtime.Hosting.Copies;
 using Masterplan.Runtime.Json;

@@ -15,7 +15,7 @@ internal static class Format11Incidents
             tables.Execute("UPDATE Incidents SET Cause = @p1 WHERE Id = @p0", id, Causes.Write(cause));
     }
 
-    private static Cause CauseOf(string message, string exception, string activity) => exception.Split('.')[^1] switch
+    public static Cause CauseOf(string message, string exception, string activity) => exception.Split('.')[^1] switch
     {
         _ when Causes.QuotesFullEtcd(message) => new Cause.EtcdFull(),
         _ when message.Contains("its instance was not launched", StringComparison.Ordinal) => new Cause.NotLaunched(""),

@@ -1,6 +1,8 @@
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Runs.Incidents;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Runtime.Authoring.State;
+using Masterplan.Server.Formats;
 
 namespace Masterplan.Scenarios.Runs;
 
@@ -14,14 +16,14 @@ public sealed class IncidentRemedyTests
     [InlineData("NodeException", "The disk is full.", "retry r")]
     public void Advice_that_ends_the_run_is_not_followed_by_a_retry(string fault, string message, string verb)
     {
-        var incident = new Incident("", "", "", "", "", "", "Masterplan.ConfigureNode", "", message, fault, null, default);
+        var incident = OfEarlierRelease("Masterplan.ConfigureNode", message, fault);
         Closing(incident).ShouldEndWith($"runs {verb}");
     }
 
     [Fact]
     public void Fail_run_is_not_blamed_for_the_failure_that_it_reports()
     {
-        var incident = new Incident("", "", "", "", "", "", "Masterplan.FailRun", "", "", "RunFailedException", null, default);
+        var incident = OfEarlierRelease("Masterplan.FailRun", "", "RunFailedException");
         IncidentRemedy.Of(incident, "demo", "r").Text.ToString().ShouldContain("on purpose");
     }
 
@@ -30,7 +32,7 @@ public sealed class IncidentRemedyTests
     [InlineData("kubernetes-etcd: 0 of 3 members are healthy; it is full (NOSPACE)")]
     public void A_full_etcd_gets_its_remedy_and_no_guesses(string message)
     {
-        var incident = new Incident("", "", "", "", "", "", "Masterplan.WaitForEtcdQuorum", "", message, "NotInTimeException", null, default);
+        var incident = OfEarlierRelease("Masterplan.WaitForEtcdQuorum", message, "NotInTimeException");
         IncidentRemedy.Of(incident, "demo", "r").Text.ToString().ShouldBe("To return etcd's unused space, run `masterplan compact demo`.");
     }
 
@@ -72,4 +74,7 @@ public sealed class IncidentRemedyTests
     }
 
     private static string Closing(Incident incident) => IncidentRemedy.Closing([incident], "r", hint => hint.Line);
+
+    private static Incident OfEarlierRelease(string activity, string message, string fault) =>
+        new("", "", "", "", "", "", activity, "", message, fault, null, default) { Cause = Causes.Write(Format11Incidents.CauseOf(message, fault, activity)) };
 }

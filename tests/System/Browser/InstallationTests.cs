@@ -41,6 +41,45 @@ public sealed partial class InstallationTests(Chromium chromium, InstallationTes
         await MainJobAsync(user, "archive", runtime: $"{user.Home}/my programs");
     }
 
+    [Fact]
+    public async Task The_sample_builds_against_the_package_and_registers_a_new_worker_once_although_the_host_is_killed()
+    {
+        using var user = new UserShell();
+        await using var inventory = await Inventory.StartAsync();
+        await user.RunAsync($"mkdir program; tar -xzf '{release.Folder}'/masterplan-*-{Release.Runtime}.tar.gz -C program --strip-components 1");
+        await UserShell.AdministerAsync("""
+            cp -r "$1/samples/Inventory" "$2/sample"
+            # A package of the same version may be in the cache.
+            NUGET_PACKAGES="$2/packages" PATH="$2/program:$PATH" MASTERPLAN_DATA="$2/sample/data" MASTERPLAN_KEYS="$2/sample/keys" "$2/sample/test" "$3"
+            """, Repository.Root, user.Home, release.Folder);
+        user.Variables["PATH"] = $"{user.Home}/program:/usr/bin:/bin";
+        user.Variables["MASTERPLAN_ACTIVITIES"] = $"{user.Home}/sample/bin/activities";
+        user.Variables["MASTERPLAN_ALLOW_PRIVATE_ADDRESSES"] = "true";
+        user.Variables.Remove("DOTNET_ROOT");
+        try
+        {
+            await user.RunAsync("masterplan bootstrap demo --spec small.yaml --speed 200; mkdir edited");
+            await File.WriteAllTextAsync($"{user.Home}/edited/worker-configure.json", inventory.InWorkerAdd(), TestContext.Current.CancellationToken);
+            await user.RunAsync("masterplan workflows apply edited");
+
+            (await user.RunAsync("masterplan worker-add demo --workers 2 --dry-run")).ShouldContain("Register 'demo-worker-2' in the inventory");
+            inventory.Registrations.ShouldBeEmpty();
+            using (var host = user.Start("masterplan worker-add demo --workers 2 >/dev/null"))
+            {
+                await inventory.FirstRegistration.WaitAsync(UserShell.Guard, TestContext.Current.CancellationToken);
+                host.Kill();
+                await host.WaitForExitAsync(CancellationToken.None);
+            }
+
+            (await user.RunAsync("masterplan worker-add demo --workers 2")).ShouldContain("succeeded");
+            inventory.Registrations.ShouldHaveSingleItem().Key.ShouldBe("demo-worker-2");
+        }
+        finally
+        {
+            await user.RunAsync("masterplan rehearsal stop");
+        }
+    }
+
     /// <summary>Bytes 18 and 19 of an ELF file name its machine.</summary>
     [Theory]
     [InlineData("linux-x64", "3e00")]

@@ -55,7 +55,7 @@ public sealed class TestRuntime : IAsyncDisposable, IStandardOutStreamProvider
     public string[] Lines => Written.Split(Environment.NewLine, StringSplitOptions.RemoveEmptyEntries);
 
     public static async Task<TestRuntime> StartAsync(
-        TimeProvider? time = null, string? folder = null, Action<IServiceCollection>? configure = null, Func<RuntimeOptions, RuntimeOptions>? options = null, bool works = true)
+        TimeProvider? time = null, string? folder = null, Action<IServiceCollection>? configure = null, Func<RuntimeOptions, RuntimeOptions>? options = null, bool works = true, bool hasTestActivities = true)
     {
         var runtime = new TestRuntime(folder);
         var services = new ServiceCollection();
@@ -64,7 +64,9 @@ public sealed class TestRuntime : IAsyncDisposable, IStandardOutStreamProvider
         services.AddSingleton<IStandardOutStreamProvider>(runtime);
         configure?.Invoke(services);
         var defaults = TestStore.Options(runtime.Folder) with { MaxConcurrency = 16 };
-        services.AddWorkflowRuntime(options?.Invoke(defaults) ?? defaults).AddActivities(typeof(TestRuntime).Assembly);
+        services.AddWorkflowRuntime(options?.Invoke(defaults) ?? defaults);
+        if (hasTestActivities)
+            services.AddActivities(typeof(TestRuntime).Assembly);
         runtime._services = services.BuildServiceProvider(new ServiceProviderOptions { ValidateOnBuild = true, ValidateScopes = true });
         if (works)
             foreach (var hosted in runtime._services.GetServices<IHostedService>())

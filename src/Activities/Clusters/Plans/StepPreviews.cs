@@ -20,7 +20,7 @@ internal sealed class StepPreviews(Preview preview, CancellationToken cancellati
         if (context.Activity is IUnplanned)
             return;
 
-        if (context.Activity is not IPreviewed previewed)
+        if ((context.Activity as IPreviewed ?? OwnPreview.Of(context.Activity, step)) is not { } previewed)
         {
             preview.NotPreviewed.Enqueue(step);
             return;

@@ -11,6 +11,7 @@ internal static class ChangeText
         var (verb, kind, name, node, _, detail) = change;
         return (verb, kind) switch
         {
+            (_, Subjects.OwnChange) => name,
             (_, Subjects.EtcdKey) => $"infra-etcd: {name}",
             (_, Subjects.EtcdUsers) => $"{name}-etcd: users and roles",
             (Verbs.Take, Subjects.RebootLock) => $"{name}-etcd: reboot lock taken for '{node}'",
@@ -39,7 +40,7 @@ internal static class ChangeText
     /// <summary>A call of an API, without its verb.</summary>
     public static string Phrase(ChangeData change) => change.Kind switch
     {
-        Subjects.Other or Subjects.ApiPath => change.Name,
+        Subjects.Other or Subjects.OwnChange or Subjects.ApiPath => change.Name,
         _ => InRecords(change) ?? InCloud(change) ?? InEtcd(change) ?? OfNode(change) ?? InKubernetes(change) ?? Plain(change),
     };
 

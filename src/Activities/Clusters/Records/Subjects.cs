@@ -74,6 +74,9 @@ internal static class Subjects
     /// <summary>A Kubernetes object whose name is its path in the API.</summary>
     public const string ApiPath = "api-path";
 
+    /// <summary>A change of a user's own activity. Its name is its whole text.</summary>
+    public const string OwnChange = "own-change";
+
     /// <summary>The change came as text. Its name is the text after the verb.</summary>
     public const string Other = "other";
 

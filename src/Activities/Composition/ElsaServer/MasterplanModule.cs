@@ -4,6 +4,7 @@ using Masterplan.Activities.Certificates.KeyRings;
 using Masterplan.Activities.Cloud.Provisioning;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Scopes;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
@@ -24,6 +25,7 @@ public static class MasterplanModule
             .AddClusters()
             .AddCloud(_ => cloud)
             .AddNodes(new SocketsHttpHandler())
+            .AddSingleton(_ => new OwnConnections(new SocketsHttpHandler { UseCookies = false }))
             .AddSingleton<IClusterRuns, ElsaRuns>()
             .AddWorkflowsProvider<ShippedWorkflows>()
             .AddNotificationHandler<CancelledRuns>()

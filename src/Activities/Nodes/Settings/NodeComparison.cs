@@ -1,11 +1,8 @@
-using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.ControlPlane.Masters;
 using Masterplan.Activities.Nodes.Connections;
-using Masterplan.Activities.Nodes.Driver;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Nodes.WireGuard;
 using Masterplan.Activities.Workflows.Scopes;
-using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Nodes.Settings;
 

@@ -45,6 +45,10 @@ internal static class ChangeStakes
         (Verbs.Remove, Subjects.File) => OfProgram(change.Name),
         (Verbs.Remove, Subjects.EtcdMember) => Of(EtcdCluster.Parse(change.Detail!)) | Stakes.Membership,
 
+        // A deletion that names no node has asked for consent.
+        (Verbs.Stop, Subjects.OwnChange) => Stakes.Machine,
+        (Verbs.Delete, Subjects.OwnChange) => change.Node is null ? Stakes.None : Stakes.Machine | Stakes.Disk,
+
         // The removal of its manifest has stopped a master's pod. This change starts the new one.
         (Verbs.Restart, Subjects.StaticPod) => Stakes.None,
         (Verbs.Remove, Subjects.AggregatedTrust or Subjects.Chart or Subjects.Protection or Subjects.SecurityRule) => Stakes.None,

@@ -15,8 +15,10 @@ internal sealed class InterlockCheck(Func<Stakes, Facts, LossConsent, Ruling> de
     public async Task PassAsync(ClusterScope scope, IEnumerable<Change> changes)
     {
         var stakesByNode = new Dictionary<string, Stakes>(StringComparer.Ordinal);
+        var isOfMachine = false;
         foreach (var change in changes)
         {
+            isOfMachine |= change.Data.Kind == Subjects.Instance;
             var stakes = ChangeStakes.Of(change.Data) ?? throw Refusal(change);
             if (stakes == Stakes.None)
                 continue;
@@ -26,7 +28,7 @@ internal sealed class InterlockCheck(Func<Stakes, Facts, LossConsent, Ruling> de
         }
 
         foreach (var (node, stakes) in stakesByNode)
-            await PassAsync(scope, node, stakes);
+            await PassAsync(scope, node, stakes, isOfMachine);
     }
 
     public async Task<Progress> AskAsync(ClusterScope scope, string node, Stakes stakes)
@@ -69,7 +71,7 @@ internal sealed class InterlockCheck(Func<Stakes, Facts, LossConsent, Ruling> de
         "It was not made, because Masterplan cannot determine what it would stop or delete. "
             + "Use one of Masterplan's own steps to stop or delete a part of a node.");
 
-    private async Task PassAsync(ClusterScope scope, string node, Stakes stakes)
+    private async Task PassAsync(ClusterScope scope, string node, Stakes stakes, bool isOfMachine)
     {
         var (facts, ruling) = await RuleAsync(scope, node, stakes);
         if (ruling is Ruling.Wait { For: Stakes.Pods })
@@ -80,7 +82,7 @@ internal sealed class InterlockCheck(Func<Stakes, Facts, LossConsent, Ruling> de
 
         var losses = Follow(scope, node, ruling);
         AwaitedWorkloads.Note(scope, []);
-        if (facts.AtStake(stakes).HasFlag(Stakes.Disk))
+        if (isOfMachine && facts.AtStake(stakes).HasFlag(Stakes.Disk))
             await MachineLoss.ConfirmAsync(scope, node);
         if (losses.Count > 0)
             await DataLoss.OfVolumes(node, losses).ConfirmAsync(scope);

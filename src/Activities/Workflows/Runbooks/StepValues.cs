@@ -17,11 +17,7 @@ internal sealed partial class StepValues(ActivityExecutionContext context, strin
 
     private readonly ClusterSecrets _secrets = context.GetRequiredService<ClusterSecrets>();
 
-    private SecretMask Mask => field ??= MaskOf(_secrets, cluster);
-
-    /// <summary>It knows all secrets of the cluster, because an earlier step may have left one in a file.</summary>
-    public static SecretMask MaskOf(ClusterSecrets secrets, string cluster) =>
-        new(secrets.OwnNames(cluster).SelectMany(name => LinesOf(secrets.FindOwn(cluster, name) ?? "")), "***");
+    private SecretMask Mask => field ??= _secrets.MaskOf(cluster);
 
     public static bool NamesSecret(string text) => text.Contains("${secret:", StringComparison.Ordinal);
 
@@ -45,12 +41,10 @@ internal sealed partial class StepValues(ActivityExecutionContext context, strin
 
     public string TextOf(ValueReference reference) => ValueOf(reference).ToString();
 
-    public JsonNode ValueOf(ValueReference reference)
-    {
-        if (!reference.IsSecret)
-            return context.ValueOf(reference);
+    public JsonNode ValueOf(ValueReference reference) => reference.IsSecret ? Secret(reference.Name) : context.ValueOf(reference);
 
-        var name = reference.Name;
+    public string Secret(string name)
+    {
         var remedy = $"Store it with `masterplan secrets set {cluster} {name}`.";
         var secret = SecretReferences.IsName(name) ? _secrets.FindOwn(cluster, name) : null;
         return secret ?? throw new RunbookException($"Cluster '{cluster}' has no secret '{name}'. {remedy}");
@@ -134,6 +128,4 @@ internal sealed partial class StepValues(ActivityExecutionContext context, strin
 
     [GeneratedRegex(@"\x1B\[[0-9;?]*[A-Za-z]|[\p{Cc}-[\n\t]]")]
     private static partial Regex Unprintable();
-
-    private static IEnumerable<string> LinesOf(string secret) => secret.Split('\n', StringSplitOptions.TrimEntries).Append(secret);
 }

@@ -10,6 +10,7 @@ public abstract class ClusterActivity : NamedClusterActivity
     private static readonly StepProperty<bool> AreNeedsMetProperty = new("AreNeedsMet");
     private static readonly StepProperty<bool> IsWorkDoneProperty = new("IsWorkDone");
 
+    /// <summary>One attempt, which is also the step's plan. It must be safe to repeat after any interruption.</summary>
     protected abstract Task<Progress> AttemptAsync(ClusterScope scope);
 
     /// <summary>The name of the node on which the step works. Empty if it works on the whole cluster.</summary>
@@ -25,7 +26,11 @@ public abstract class ClusterActivity : NamedClusterActivity
         return Progress.Done;
     }
 
-    internal Task<Progress> AttemptInPlanAsync(ClusterScope scope) => AttemptAsync(scope);
+    /// <summary>A user has written it.</summary>
+    internal static bool IsOwn(Type activity) =>
+        activity.IsSubclassOf(typeof(ClusterActivity)) && activity.Assembly != typeof(ClusterActivity).Assembly;
+
+    internal Task<Progress> WorkAsync(ClusterScope scope) => IsOwn(GetType()) ? scope.Own.RunAsync(AttemptAsync) : AttemptAsync(scope);
 
     /// <summary>One attempt in a preview, for the test of a step that only waits.</summary>
     internal Task LookAsync(ClusterScope scope) => scope.TryAsync(AttemptAsync);
@@ -57,7 +62,7 @@ public abstract class ClusterActivity : NamedClusterActivity
     {
         var needs = NeedsAttribute.Of(GetType());
         if (needs.Count == 0)
-            return await AttemptAsync(scope);
+            return await WorkAsync(scope);
 
         var prerequisites = scope.Service<IPrerequisites>();
         var preparation = await OnceAsync(AreNeedsMetProperty, () => prerequisites.MeetAsync(scope, needs));

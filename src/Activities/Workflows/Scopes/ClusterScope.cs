@@ -54,6 +54,8 @@ public sealed partial class ClusterScope
 
     public CancellationToken CancellationToken { get; }
 
+    internal OwnAttempt Own => field ??= new(this);
+
     internal Tempo Tempo => FindService<Tempo>() ?? new();
 
     public TimeProvider Clock => Service<TimeProvider>();

@@ -4,7 +4,7 @@ namespace Masterplan.Activities.Workflows.Scopes;
 internal interface IPreviewed
 {
     /// <summary>An attempt, whose scope lists the changes instead of making them. Only a forecast needs code of its own.</summary>
-    Task PreviewAsync(ClusterScope scope) => ((ClusterActivity)this).AttemptInPlanAsync(scope);
+    Task PreviewAsync(ClusterScope scope) => ((ClusterActivity)this).WorkAsync(scope);
 }
 
 /// <summary>

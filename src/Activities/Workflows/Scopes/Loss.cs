@@ -83,6 +83,9 @@ internal enum LossKind
     /// <summary>A protection of the cluster that ends because the new spec omits its field.</summary>
     Safeguard,
 
+    /// <summary>What a user's own activity says that it deletes.</summary>
+    OwnChange,
+
     /// <summary>A sentence that explains the other losses.</summary>
     Remark,
 }

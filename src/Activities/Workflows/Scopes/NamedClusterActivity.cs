@@ -42,7 +42,7 @@ public abstract class NamedClusterActivity : DurableActivity
     private protected async Task<ClusterScope> EnterAsync(
         ActivityExecutionContext context, CancellationToken cancellationToken)
     {
-        if (ReadingTurn.Surrounds(context) && !ReadingTurn.Allows(GetType()))
+        if (ReadingTurn.Surrounds(context) && !ReadingTurn.Allows(GetType()) && !ClusterActivity.IsOwn(GetType()))
             throw new StepInputException(ReadingTurn.RefusalOf(Name ?? Id));
 
         var registry = context.GetRequiredService<ClusterRegistry>();

@@ -12,6 +12,7 @@ public abstract class NodeActivity : ClusterActivity
         Order = -9)]
     public Input<string> Node { get; set; } = default!;
 
+    /// <summary>One attempt on the node of this name, which is also the step's plan. It must be safe to repeat.</summary>
     protected abstract Task<Progress> AttemptAsync(ClusterScope scope, string name);
 
     protected sealed override async Task<Progress> AttemptAsync(ClusterScope scope)

@@ -179,6 +179,12 @@ internal closed record Cause(string Code, string? Detail = null)
     [Description("the workflow lacks a step that this one needs")]
     public sealed record MissingStep() : Cause("missing-step");
 
+    [Description("the workflow uses an activity of your own that this host has not loaded")]
+    public sealed record ActivityMissing(string Type) : Cause("activity-missing", Type);
+
+    [Description("an activity of your own has failed")]
+    public sealed record OwnActivityFails() : Cause("own-activity-fails");
+
     [Description("an expression cannot be evaluated")]
     public sealed record WrongExpression() : Cause("wrong-expression");
 

@@ -2,14 +2,25 @@ using Masterplan.Activities.Health.Findings;
 using Masterplan.Operations.Clusters.Runbooks;
 using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Definitions;
+using Masterplan.Runtime.Definitions.Assemblies;
 
 namespace Masterplan.Operations.Monitoring.Doctor;
 
-/// <summary>Names the published workflows that stop at an outcome which releases up to 0.4.0 ignored.</summary>
 internal static class WorkflowChecks
 {
     private const string Check = "workflow";
 
+    public static IEnumerable<Condition> Of(ActivityFolder folder)
+    {
+        foreach (var fault in folder.Faults)
+            yield return DoctorLine.Warning("activities", fault, "Until then, the workflows that use its activities cannot run.");
+
+        var loaded = folder.Descriptors.Select(activity => activity.TypeName).DefaultIfEmpty("none");
+        if (folder.IsSet)
+            yield return DoctorLine.Ok("activities", $"Loaded: {string.Join(", ", loaded)}.");
+    }
+
+    /// <summary>Names a published workflow that stops at an outcome which releases up to 0.4.0 ignored.</summary>
     public static IEnumerable<Condition> Of(WorkflowDefinition workflow, IWorkflowDefinitions definitions)
     {
         var steps = definitions.Verdicts(workflow.Document)

@@ -1,9 +1,9 @@
-using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Activities;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Authoring.Verdicts;
+using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Definitions.Expressions;
 using Masterplan.Runtime.Execution;
 
@@ -16,6 +16,7 @@ internal static class IncidentCauses
     public static Cause? Of(ActivityExecutionContext step, Exception fault) => fault switch
     {
         _ when Causes.IsAttached(fault) => null,
+        DefinitionException { MissingActivity: { } type } => new Cause.ActivityMissing(type),
         ChildFailedException => new Cause.ChildFails(),
         UnhandledOutcomeException when step.Activity is Activities.Safeguards.Approvals.WaitForApproval => new Cause.NotApproved(),
         UnhandledOutcomeException => new Cause.StepFails(),

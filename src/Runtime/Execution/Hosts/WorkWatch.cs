@@ -11,7 +11,7 @@ namespace Masterplan.Runtime.Execution.Hosts;
 /// </summary>
 internal sealed class WorkWatch(
     RuntimeStore store, RunQueue queue, WorkflowGraphs graphs, DefinitionChanges changes, StoreHealth health,
-    StoreAvailability availability, RuntimeOptions options, TimeProvider time) : IAsyncDisposable
+    StoreAvailability availability, DeclinedRuns declined, RuntimeOptions options, TimeProvider time) : IAsyncDisposable
 {
     // Leaves time for the host that stored the work to start it.
     private static readonly TimeSpan Overdue = TimeSpan.FromMilliseconds(250);
@@ -115,7 +115,7 @@ internal sealed class WorkWatch(
             var finding = FindUnleasedAsync(room);
             await AnsweredAsync(finding);
             var found = await finding;
-            foreach (var instance in found.Where(instance => health.StuckBy(instance) is null))
+            foreach (var instance in found.Where(instance => health.StuckBy(instance) is null && !declined.Contains(instance)))
                 queue.Signal(instance);
             _after = found.Count < room ? "" : found[^1];
             if (found.Count < room)

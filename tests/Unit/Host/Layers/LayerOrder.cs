@@ -36,7 +36,7 @@ internal static class LayerOrder
             Setup
             """,
         ["src/Activities"] = """
-            Composition  Workflows/Compatibility
+            Authoring  Composition  Workflows/Compatibility
             Migrations
             Backups/Recovery  Backups/Undeletion  Cloud/Selftest  Health/Diagnosis  Safeguards/Prerequisites
             Clusters/Bootstrap  Backups/Drills  Workflows/Runbooks

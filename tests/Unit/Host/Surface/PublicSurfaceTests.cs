@@ -19,6 +19,7 @@ public sealed class PublicSurfaceTests
         [
             .. CommandSurface.Lines(),
             .. JsonSurface.Lines(),
+            .. SdkSurface.Lines(),
             .. await HttpSurface.LinesAsync(server),
             .. DefinitionSurface.Lines(server.Services),
         ];
@@ -26,14 +27,20 @@ public sealed class PublicSurfaceTests
         Compare(path, offered, isUpdating: Environment.GetEnvironmentVariable("UPDATE_GOLDEN") == "1");
     }
 
-    /// <summary>docs/elsa.md shows them. The build for Elsa has UseMasterplan.</summary>
+    /// <summary>docs/elsa.md and docs/tasks/own-activities.md show them. The build for Elsa has UseMasterplan.</summary>
     [Fact]
     public void The_documented_types_keep_their_names_and_are_public_with_the_activities_alone()
     {
-        var others = typeof(DurableActivity).Assembly.GetExportedTypes().Where(type => !type.IsAssignableTo(typeof(Activity)));
+        var others = typeof(DurableActivity).Assembly.GetExportedTypes().Where(type => !type.IsNested && !type.IsAssignableTo(typeof(Activity)));
 
         others.Select(type => type.FullName).Order(StringComparer.Ordinal).ShouldBe(
         [
+            "Masterplan.Activities.Authoring.CommandResult",
+            "Masterplan.Activities.Authoring.Impact",
+            "Masterplan.Activities.Authoring.NodeInfo",
+            "Masterplan.Activities.Authoring.StepChanges",
+            "Masterplan.Activities.Authoring.StepNodes",
+            "Masterplan.Activities.Authoring.StepServices",
             "Masterplan.Activities.Composition.CloudEndpoint",
             "Masterplan.Activities.Etcd.Backups.BucketKey",
             "Masterplan.Activities.Workflows.Scopes.ClusterScope",

@@ -3,11 +3,13 @@ using System.Text.Json.Nodes;
 using Masterplan.Runtime.Activities.Scheduling;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Execution;
 using Masterplan.Runtime.Execution.Hosts;
 using Masterplan.Runtime.Json;
 using Masterplan.Runtime.Runs;
 using Masterplan.Runtime.Store;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
 using static Masterplan.Runtime.Tests.Flow;
 
 namespace Masterplan.Runtime.Tests.Hosts;
@@ -38,6 +40,31 @@ public sealed class ManyHostsTests(SharedDatabase database) : IClassFixture<Shar
         ran.Values.ShouldAllBe(times => times == 1);
         first.Ran.ShouldNotBeEmpty();
         second.Ran.ShouldNotBeEmpty("the other host takes what this one has no room for");
+    }
+
+    [Fact]
+    public async Task Host_that_lacks_an_activity_leaves_its_runs_to_the_others_and_suspends_them_only_when_it_is_alone()
+    {
+        var (connection, time) = (database.NewConnection(), new FakeTimeProvider(TimeProvider.System.GetUtcNow()));
+        await using var lacking = await TestRuntime.StartAsync(
+            time, options: SharedDatabase.Host(connection, "lacking"), works: false, hasTestActivities: false);
+        await using var able = await TestRuntime.StartAsync(
+            time, configure: services => services.AddSingleton(new Probes()), options: SharedDatabase.Host(connection, "able"), works: false);
+        var definition = Definition("own", Sequence(Probe("First")));
+        var (left, orphan) = (await able.StartRunAsync(definition), await able.StartRunAsync(definition));
+
+        await TakeAsync(lacking, left);
+        await TakeAsync(lacking, orphan);
+        (await lacking.Instances.OpenIncidentsAsync(Cancelled)).ShouldBeEmpty();
+        await TakeAsync(able, left);
+        time.Advance(new RuntimeOptions().LeaseDuration);
+        await TakeAsync(lacking, orphan);
+
+        (await able.Instances.GetAsync(left, Cancelled)).SubStatus.ShouldBe(WorkflowSubStatus.Finished);
+        var incident = (await lacking.Instances.OpenIncidentsAsync(Cancelled)).ShouldHaveSingleItem();
+        (incident.InstanceId, incident.Message.Contains("'Test.Probe' is unknown")).ShouldBe((orphan, true));
+
+        static Task TakeAsync(TestRuntime host, string run) => host.Services.GetRequiredService<InstanceRunner>().RunAsync(new(run), Cancelled);
     }
 
     [Fact]

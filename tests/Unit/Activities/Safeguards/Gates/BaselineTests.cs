@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Masterplan.Activities.Health;
 using Masterplan.Activities.Health.Findings;
 using Masterplan.Activities.Health.Traffic;

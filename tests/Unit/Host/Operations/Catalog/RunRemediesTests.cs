@@ -3,7 +3,6 @@ using Masterplan.Activities.Safeguards.Reservations;
 using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Host.Commands;
 using Masterplan.Operations.Catalog;
-using Masterplan.Operations.Runs.Incidents;
 using Masterplan.Runtime.Authoring.State;
 
 namespace Masterplan.Host.Tests.Operations.Catalog;

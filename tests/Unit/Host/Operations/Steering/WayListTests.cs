@@ -78,7 +78,7 @@ public sealed class WayListTests(SteeredServer fixture) : IClassFixture<SteeredS
     /// <summary>Nobody sends them a request. Each has a key of its own, joins an equal run, or retries a suspended one.</summary>
     private static readonly string[] OtherCallers =
     [
-        "AutoscaledPools", "FreePortWatch", "HookStarter", "OperationEvents", "RecordsFetch", "RunEnds", "SelftestEnds", "ServiceWatch",
+        "ActivityWatch", "AutoscaledPools", "FreePortWatch", "HookStarter", "OperationEvents", "RecordsFetch", "RunEnds", "SelftestEnds", "ServiceWatch",
         "SimulatedHost", "WorkflowOperations",
     ];
 

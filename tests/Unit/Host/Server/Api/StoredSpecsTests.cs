@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using Masterplan.Activities.Certificates.Keys;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Records.Migrations;
-using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Monitoring.Status;
