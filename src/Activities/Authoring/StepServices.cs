@@ -22,7 +22,8 @@ public static class StepServices
             scope.Context.Set(output, value, name.Split('.')[^1]);
 
         /// <summary>A secret that `masterplan secrets set` has stored for the cluster. The step's messages show it as ***.</summary>
-        public string GetSecret(string name) => new StepValues(scope.Context, scope.Cluster).Secret(name);
+        public string GetSecret(string name) =>
+            scope.FindService<StandInSecret>()?.Value ?? new StepValues(scope.Context, scope.Cluster).Secret(name);
 
         /// <summary>Shows a warning in the run or the plan.</summary>
         public void AddWarning(string warning) => scope.Warn(scope.Own.Hide(warning));
@@ -31,3 +32,6 @@ public static class StepServices
         public async Task<IKubernetes> GetKubernetesAsync() => (await scope.AnyApiServerAsync()).CreateClient(scope.CancellationToken);
     }
 }
+
+/// <summary>A simulation cannot know the names of the secrets that an activity reads, so it gives them all this value.</summary>
+internal sealed record StandInSecret(string Value);

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Authoring;
 using Masterplan.Activities.Certificates.KeyRings;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
@@ -31,6 +32,7 @@ internal sealed class SimulatedHost(Scene scene, string name = "host")
 
     /// <summary>Raised when the machine is lost, with its database and its runs.</summary>
     public event Action? Lost;
+    private readonly string? _activities = Settings.Variable("MASTERPLAN_ACTIVITIES");
 
     public bool IsRunning => _host is not null;
 
@@ -39,12 +41,13 @@ internal sealed class SimulatedHost(Scene scene, string name = "host")
     /// <summary>Where people with API keys reach it, in memory. Each machine has its own port.</summary>
     public string Address => $"http://127.0.0.1:{(this == scene.Host ? 5000 : 6000) + _machine}";
 
-    /// <summary>No setting of the real process applies.</summary>
+    /// <summary>No setting of the real process applies, except for the folder of the user's own activities.</summary>
     public Dictionary<string, string?> Variables()
     {
         var variables = Environment.GetEnvironmentVariables().Keys.Cast<string>()
             .Where(name => SettingPrefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal)))
             .ToDictionary(name => name, string? (_) => null, StringComparer.Ordinal);
+        variables["MASTERPLAN_ACTIVITIES"] = _activities;
         variables["MASTERPLAN_DATA"] = Data;
         variables["MASTERPLAN_KEYS"] = Keys;
         variables["MASTERPLAN_ALLOW_PRIVATE_ADDRESSES"] = "true";
@@ -191,6 +194,7 @@ internal sealed class SimulatedHost(Scene scene, string name = "host")
         // Nobody reads the metrics.
         services.Remove(services.Single(service => service.ImplementationType == typeof(HostGauges)));
         services.AddSingleton<IChangeWatcher>(scene.Changes);
+        services.AddSingleton(new StandInSecret("simulated-secret"));
         scene.Setup.Plant(services);
     }
 

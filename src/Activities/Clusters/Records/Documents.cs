@@ -29,6 +29,8 @@ internal static class Documents
             var after = JsonSerializer.Serialize(changed);
             if (after == before)
                 return changed;
+            if (databases is DatabasesOfPlan)
+                throw new ChangeInPlanException($"a change of the record '{name}'");
 
             await using var database = await databases.CreateDbContextAsync(cancellationToken);
             var written = await database.Database.ExecuteSqlAsync($"""
@@ -45,4 +47,10 @@ internal static class Documents
     private static Task<string?> ReadJsonAsync(IDbContextFactory<ClusterDatabase> databases, string name, CancellationToken token) =>
         databases.UseAsync(
             database => database.Documents.Where(row => row.Name == name).Select(row => row.Json).FirstOrDefaultAsync(token), token);
+}
+
+/// <summary>The database of a plan, whose documents refuse changes.</summary>
+internal sealed class DatabasesOfPlan(IDbContextFactory<ClusterDatabase> databases) : IDbContextFactory<ClusterDatabase>
+{
+    public ClusterDatabase CreateDbContext() => databases.CreateDbContext();
 }

@@ -82,7 +82,14 @@ public sealed partial class ClusterScope
     /// <summary>Identifies this execution of the step, among all runs.</summary>
     internal string Execution => $"{Context.WorkflowExecutionContext.Id}/{Context.Id}";
 
-    internal IDbContextFactory<ClusterDatabase> Databases => Service<IDbContextFactory<ClusterDatabase>>();
+    internal IDbContextFactory<ClusterDatabase> Databases
+    {
+        get
+        {
+            var databases = Service<IDbContextFactory<ClusterDatabase>>();
+            return Preview is null ? databases : new DatabasesOfPlan(databases);
+        }
+    }
 
     /// <summary>
     /// For a reading with its own deadline. It sees the cluster as it is, also in a preview.
