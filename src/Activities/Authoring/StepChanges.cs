@@ -39,6 +39,9 @@ public static class StepChanges
             if (impact.Verb == Verbs.Delete)
                 await new DataLoss(shown, new Loss(LossKind.OwnChange, shown, $"{shown.TrimEnd('.')}.")).ConfirmAsync(scope);
 
+            // A plan lists the harmless changes of a node's step under that node.
+            if (impact == Impact.None && scope.Context.Activity is NodeActivity step)
+                node = step.NodeIn(scope);
             return await scope.ChangeAsync([Change.Of(impact.Verb, Subjects.OwnChange, shown, node)], make) ?? "";
         });
 

@@ -44,6 +44,8 @@ internal static class Problems
         BadHttpRequestException bad => Of(bad.StatusCode, bad.Message),
         AlreadyRunningException other =>
             Of(StatusCodes.Status409Conflict, other.Message, links: RunLinks.Of(other.RunningInstanceId), exitCode: ExitCodes.RunUnderWay),
+        DefinitionException { MissingActivity: not null } =>
+            Of(StatusCodes.Status409Conflict, exception.Message, exitCode: ExitCodes.BadInput),
         DefinitionException => Of(StatusCodes.Status409Conflict,
             $"{exception.Message}\nCorrect the workflow in Studio, or take the shipped version.", exitCode: ExitCodes.BadInput),
         ExoscaleException => Of(StatusCodes.Status502BadGateway, $"The cloud refused, or could not be reached: {exception.Message}",
