@@ -8,6 +8,7 @@ using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Bootstrap;
 using Masterplan.Operations.Runs.Reservations;
 using Masterplan.Operations.Setup;
+using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Operations.Plans;
@@ -145,6 +146,12 @@ internal sealed class RunPreviews(
         {
             await steps(preview, either.Token);
             return await result.ReadAsync(either.Token);
+        }
+        catch (DefinitionException unusable)
+        {
+            foreach (var fault in unusable.Faults)
+                preview.Obstacles.Enqueue($"A workflow cannot be used. {fault.Message}");
+            return result.Read([]);
         }
         catch (Exception exception) when (ClusterFaults.IsOfOneCluster(exception, cancellationToken))
         {

@@ -143,7 +143,9 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
     {
         var values = execution.ActivityType.StartsWith("Masterplan.", StringComparison.Ordinal) ? null
             : execution.ActivityType == "Elsa.WriteLine" ? execution.Inputs : execution.Outputs;
-        var text = values is null ? "" : string.Join("; ", ((JsonObject)JsonNode.Parse(values)!).Select(value => value.Value?.ToString()));
+        var isOfElsa = execution.ActivityType.StartsWith("Elsa.", StringComparison.Ordinal);
+        var named = JsonNode.Parse(values ?? "{}")!.AsObject();
+        var text = string.Join("; ", named.Select(value => isOfElsa ? $"{value.Value}" : $"{value.Key}: {value.Value}"));
         return text.Length == 0 ? null : Shortened(text);
     }
 

@@ -79,7 +79,7 @@ internal static class HostServices
         .AddSingleton<HealthRequests>()
         .AddSingleton<Activities.Health.IHealthRequests>(provider => provider.GetRequiredService<HealthRequests>())
         .AddSingleton<IRunAnnouncer, RunWebhooks>()
-        .AddSingleton(provider => new OwnConnections(GuardedRequests.Create(provider.GetRequiredService<RuntimeOptions>())))
+        .AddSingleton(ConnectionsOfOwnActivities)
         .AddSingleton<IWebhookSender, WebhookSender>()
         .AddSingleton<INotificationSender, NotificationSender>()
         .AddSingleton<IProblemReports, ProblemReports>()
@@ -131,6 +131,12 @@ internal static class HostServices
         .AddSingleton<KeyUses>()
         .AddSingleton<Persons>()
         .AddSingleton<Accounts>();
+
+    private static OwnConnections ConnectionsOfOwnActivities(IServiceProvider services) =>
+        new(GuardedRequests.Create(services.GetRequiredService<RuntimeOptions>()))
+        {
+            MockOf = services.GetRequiredService<ICannedResponses>().FindAsync,
+        };
 
     /// <summary>The image sets this variable. With PostgreSQL, the data folder holds nothing that must last.</summary>
     private static RequiredVolumes VolumesOf(DataFolder data, StoreSettings store)

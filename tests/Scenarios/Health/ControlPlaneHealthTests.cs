@@ -34,7 +34,8 @@ public sealed class ControlPlaneHealthTests
         await using var stage = new Stage();
         await stage.BootstrapAsync(masters: 3);
         var suspended = (await stage.RunAsync("bootstrap", "demo", "--faults", FaultNames.EtcdFull)).ShouldExitWith(3);
-        suspended.Incidents.ShouldHaveSingleItem().ShouldContain("masterplan compact");
+        suspended.Incidents.ShouldHaveSingleItem().ShouldContain("NOSPACE");
+        suspended.Summary["next"].ShouldContain("masterplan compact");
         var map = stage.Write("apiVersion: v1\nkind: ConfigMap\nmetadata: { name: later, namespace: default }\n");
         (await stage.KubectlAsync("apply", "-f", map)).ShouldExitWith(1).Errors.ShouldContain("database space exceeded");
 

@@ -112,7 +112,7 @@ public sealed class RealPodTests
         var failed = await stage.RunPlainAsync("apply", "demo", "--spec", stage.Write(File.ReadAllText(stage.Spec()) + flags), "--yes");
 
         failed.Output.Split("The cause:").Length.ShouldBe(2, failed.Output);
-        failed.Output.ShouldMatch("repeat `.*masterplan apply");
+        failed.Output.ShouldMatch("then `.*masterplan apply demo --spec FILE");
     }
 
     private static async Task<string?> StartPodAsync(Stage stage, string name, string fields = "")

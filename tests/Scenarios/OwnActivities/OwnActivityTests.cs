@@ -50,7 +50,8 @@ public sealed class OwnActivityTests
     [Theory]
     [InlineData("request", "Call the service: The server answered 403")]
     [InlineData("command", "`test` on 'demo-worker-1' ended with exit code 1")]
-    [InlineData("twice", "needs a text of its own")]
+    [InlineData("twice", "uses the text 'Same' twice")]
+    [InlineData("null", "(NullReferenceException in Trial.cs, line ")]
     [InlineData("stop", "It does not exist")]
     public async Task A_lasting_fault_suspends_the_run_at_once(string act, string message)
     {
@@ -124,6 +125,32 @@ public sealed class OwnActivityTests
         own.Writes.ShouldBeEmpty();
         (await stage.RunAsync([.. Run, "--yes"])).ShouldSucceed();
         own.Writes.ShouldHaveSingleItem();
+    }
+
+    [Fact]
+    public async Task Mocks_answer_its_requests()
+    {
+        await using var stage = new Stage();
+        var own = await BeginAsync(stage);
+        await own.PublishAsync(own.Step("ticket").Named("Ticket"));
+
+        var ended = await stage.RunAsync([.. Run, "--results", stage.Write("results: [{step: Ticket, status: 200, body: '9'}]")]);
+
+        (await stage.ChangesAsync(ended.ShouldSucceed().Run)).Count.ShouldBe(2);
+        own.Writes.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task Without_its_activity_a_workflow_gets_no_plan_and_no_run()
+    {
+        await using var stage = new Stage();
+        var own = await BeginAsync(stage);
+        await own.PublishAsync(own.Step("request"));
+        own.Remove();
+
+        (await stage.RunPlainAsync(Plan)).ShouldExitWith(18).Output.ShouldContain("'Acme.Trial' is unknown. No assembly in");
+        (await stage.RunPlainAsync(Run)).ShouldExitWith(2).Errors.ShouldNotContain("shipped version");
+        (await stage.RunPlainAsync("doctor", "demo")).Output.ShouldContain("has no assembly with an activity");
     }
 
     [Fact]

@@ -30,6 +30,7 @@ public sealed class Trial : ClusterActivity
             "delete" => scope.ChangeAsync("Delete the records", Impact.DeletesData, () => scope.Http.DeleteAsync(target)),
             "ticket" => TicketAsync(scope, target),
             "twice" => Task.WhenAll(Enumerable.Range(0, 2).Select(_ => scope.ChangeAsync("Same", Impact.None, () => Task.CompletedTask))),
+            "null" => Task.FromResult(((string?)null)!.Length),
             "reveal" => RevealAsync(scope),
             _ => ReadAsync(scope),
         });

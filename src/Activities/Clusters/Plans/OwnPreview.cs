@@ -16,6 +16,10 @@ internal sealed class OwnPreview(ClusterActivity activity, string step) : IPrevi
             if (await activity.WorkAsync(scope) is { IsDone: false })
                 scope.Preview!.NotPreviewed.Enqueue($"{step}, after its wait");
         }
+        catch (OwnActivityException fault) when (!fault.IsTransient)
+        {
+            throw new OwnActivityException($"The step {step} fails: {fault.Message}", isTransient: false, fault.StackTrace);
+        }
         catch (ChangeInPlanException refusal)
         {
             scope.Preview!.NotPreviewed.Enqueue($"{step}, because a plan refuses {refusal.Change} outside of ChangeAsync");

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Workflows.Scopes;
@@ -34,7 +35,7 @@ internal sealed class OwnAttempt(ClusterScope scope)
         }
         catch (Exception fault) when (!scope.CancellationToken.IsCancellationRequested && !MayPassUnchanged(fault))
         {
-            throw new OwnActivityException(Hide(fault.Message), Transience.IsTransient(fault), Hide($"{fault}"))
+            throw new OwnActivityException(Hide(Describe(fault)), Transience.IsTransient(fault), Hide($"{fault}"))
             {
                 Cause = (fault as MasterplanException)?.Cause ?? new Cause.OwnActivityFails(),
             };
@@ -48,8 +49,10 @@ internal sealed class OwnAttempt(ClusterScope scope)
             throw _wait;
 
         var shown = Hide(text.ReplaceLineEndings(" ").Trim());
-        if (shown.Length == 0 || !_reached.TryAdd(shown, true))
-            throw new ArgumentException($"Each change and each wait of a step needs a text of its own, but it has got '{shown}'.");
+        if (shown.Length == 0)
+            throw new ArgumentException("A change or a wait has an empty text.");
+        if (!_reached.TryAdd(shown, true))
+            throw new ArgumentException($"The step uses the text '{shown}' twice. Add what differs, such as the node's name.");
         if (Passed.TryGetValue(shown, out var result))
             return result;
 
@@ -68,10 +71,20 @@ internal sealed class OwnAttempt(ClusterScope scope)
         return result;
     }
 
+    /// <summary>The message of a mistake in the code, such as a null reference, means little without its place.</summary>
+    private static string Describe(Exception fault)
+    {
+        var frames = fault is SystemException ? new StackTrace(fault, fNeedFileInfo: true).GetFrames() : [];
+        var own = Array.Find(frames, frame => frame.GetFileName() is not null && !IsOurs(frame.GetMethod()?.DeclaringType));
+        return own is null
+            ? fault.Message
+            : $"{fault.Message} ({fault.GetType().Name} in {Path.GetFileName(own.GetFileName())}, line {own.GetFileLineNumber()})";
+    }
+
+    private static bool IsOurs(Type? type) => type?.Assembly.GetName().Name is "Masterplan.Activities" or "Masterplan.Operations";
+
     /// <summary>Masterplan's handlers know these faults by their types.</summary>
-    private bool MayPassUnchanged(Exception fault) =>
-        fault.GetType().Assembly.GetName().Name is "Masterplan.Activities" or "Masterplan.Operations"
-        && Hide($"{fault}") == $"{fault}";
+    private bool MayPassUnchanged(Exception fault) => IsOurs(fault.GetType()) && Hide($"{fault}") == $"{fault}";
 }
 
 /// <summary>The fault of a user's own activity, without secrets. It keeps no inner exception, because an incident stores that.</summary>

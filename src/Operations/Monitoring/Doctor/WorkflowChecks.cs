@@ -15,9 +15,11 @@ internal static class WorkflowChecks
         foreach (var fault in folder.Faults)
             yield return DoctorLine.Warning("activities", fault, "Until then, the workflows that use its activities cannot run.");
 
-        var loaded = folder.Descriptors.Select(activity => activity.TypeName).DefaultIfEmpty("none");
-        if (folder.IsSet)
-            yield return DoctorLine.Ok("activities", $"Loaded: {string.Join(", ", loaded)}.");
+        const string Layout = "Publish each project into that folder, or into a direct subfolder.";
+        if (folder.Descriptors.Any())
+            yield return DoctorLine.Ok("activities", $"Loaded: {string.Join(", ", folder.Descriptors.Select(one => one.TypeName))}.");
+        else if (folder is { IsSet: true, Faults: [] })
+            yield return DoctorLine.Warning("activities", "The folder MASTERPLAN_ACTIVITIES has no assembly with an activity.", Layout);
     }
 
     /// <summary>Names a published workflow that stops at an outcome which releases up to 0.4.0 ignored.</summary>

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Runbooks;
 using Masterplan.Operations.Workflows;
@@ -20,7 +21,10 @@ internal sealed class ResultsReader(JsonObject workflow, ClusterPlan? cluster)
     public static bool TakesResults(JsonObject step) =>
         IsRequest(step) || GetsObjects(step) || $"{step["type"]}" is "Masterplan.RunCommand" or "Masterplan.RunJob";
 
-    public static bool IsRequest(JsonObject step) => $"{step["type"]}" is "Elsa.SendHttpRequest" or "Elsa.FlowSendHttpRequest";
+    /// <summary>A user's own activity may send requests too.</summary>
+    public static bool IsRequest(JsonObject step) =>
+        $"{step["type"]}" is "Elsa.SendHttpRequest" or "Elsa.FlowSendHttpRequest"
+        || (ClusterSteps.TypeOf(step) is { } type && ClusterActivity.IsOwn(type));
 
     public static bool GetsObjects(JsonObject step) => $"{step["type"]}" == "Masterplan.GetObjects";
 
