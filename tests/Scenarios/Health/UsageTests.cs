@@ -52,7 +52,7 @@ public sealed class UsageTests
         await DeleteAsync(stage, "clusterrolebindings", binding);
         await ShouldFailAsync(stage, $"permission/{account}");
         (await stage.RunAsync("bootstrap", "demo", "--spec", stage.Spec(more: $"{fields}8"))).ShouldSucceed();
-        (await stage.RunPlainAsync("status", "demo")).Lines.ShouldNotContain(line => line.Text.Contains("Not tested"));
+        (await stage.RunPlainAsync("status", "demo")).Output.ShouldNotContain("Not tested");
 
         await DeleteAsync(stage, "ingressclasses", controller);
         var address = await DetachAsync(stage, "demo-worker-1");

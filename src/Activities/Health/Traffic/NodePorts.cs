@@ -40,9 +40,11 @@ internal static class NodePorts
     private static V1ContainerPort? PortOf(V1Pod pod) =>
         pod.Spec.Containers[0].Ports.FirstOrDefault(port => port.Protocol is "TCP" or null && string.IsNullOrEmpty(port.HostIP));
 
-    /// <summary>With the policy Local, only some nodes answer.</summary>
+    /// <summary>With the policy Local, only some nodes answer. kube-proxy ignores a Service that names another proxy.</summary>
     private static bool IsTestable(JsonObject service) =>
-        PortOf(service) is not null && !service.Strings("spec.externalTrafficPolicy|internalTrafficPolicy").Contains("Local");
+        PortOf(service) is not null
+        && service.Field("metadata.labels")?["service.kubernetes.io/service-proxy-name"] is null
+        && !service.Strings("spec.externalTrafficPolicy|internalTrafficPolicy").Contains("Local");
 
     private static bool IsTestable(V1Pod pod, TrafficTargets targets) =>
         PodSample.HasNetwork(pod) && PortOf(pod) is not null && Workload.IsReady(pod) && targets.Nodes.Contains(pod.Spec.NodeName);
