@@ -1,3 +1,5 @@
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
 using Masterplan.Rehearsals.Harness;
 using Masterplan.Scenarios.Meetings;
 using static Masterplan.Scenarios.Runbooks.Runbook;
@@ -109,6 +111,22 @@ public sealed class OwnActivityTests
     }
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    [Trait("Length", "long")]
+    public async Task A_second_master_waits_until_the_stop_of_the_first_can_have_taken_effect(bool isOneStep)
+    {
+        await using var stage = new Stage();
+        var own = await BeginAsync(stage, masters: 3);
+        await own.PublishAsync(isOneStep ? [own.Step("stop-both")] : [own.Step("stop", "master-1"), own.Step("stop", "master-2")]);
+
+        var ended = (await stage.RunAsync(Run)).ShouldSucceed();
+
+        ended.Output.ShouldContain("waits until another step has finished with");
+        (await stage.ChangesAsync(ended.Run)).ShouldBe(["api: Stop master-1", "api: Stop master-2"]);
+    }
+
+    [Theory]
     [InlineData("delete", "Delete the records.")]
     [InlineData("erase", "Wipe the disk.")]
     public async Task A_deletion_needs_consent(string act, string loss)
@@ -125,6 +143,30 @@ public sealed class OwnActivityTests
         own.Writes.ShouldBeEmpty();
         (await stage.RunAsync([.. Run, "--yes"])).ShouldSucceed();
         own.Writes.ShouldHaveSingleItem();
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task Test_in_Studio_shows_its_plan()
+    {
+        await using var stage = new Stage();
+        var own = await BeginAsync(stage);
+        var step = own.Step("request");
+        await own.PublishAsync(step);
+        var remote = await stage.ServeAsync(Token, role: "admin");
+        remote.Host.Use(remote.Key!);
+        var published = await remote.Host.Http.GetFromJsonAsync<JsonObject>("elsa/api/workflow-definitions/by-definition-id/mine", Token);
+        var test = new
+        {
+            workflowDefinitionHandle = new { definitionVersionId = $"{published!["id"]}" },
+            activityHandle = new { activityNodeId = $"Workflow1:{published["root"]!["id"]}:{step["id"]}" },
+        };
+
+        var answer = await remote.Host.Http.PostAsJsonAsync("elsa/api/tests/activities", test, Token);
+
+        (await answer.Content.ReadAsStringAsync(Token)).ShouldMatch("has changed nothing.*Call the service");
+        own.Writes.ShouldBeEmpty();
+        await remote.StopAsync();
     }
 
     [Fact]

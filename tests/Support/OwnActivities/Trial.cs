@@ -25,6 +25,7 @@ public sealed class Trial : ClusterActivity
             "request" => scope.ChangeAsync("Call the service", Impact.None, () => scope.Http.PutAsync(target, null)),
             "command" => scope.ChangeAsync("Run it", Impact.None, () => scope.RunCommandAsync("worker-1", "test", "-e", "/none")),
             "stop" => StopAsync(scope, target),
+            "stop-both" => StopBothAsync(scope),
             "swallow" => SwallowAsync(scope, target),
             "erase" => scope.ChangeAsync("Wipe the disk", Impact.ErasesNode("worker-1"), () => scope.Http.PutAsync(target, null)),
             "delete" => scope.ChangeAsync("Delete the records", Impact.DeletesData, () => scope.Http.DeleteAsync(target)),
@@ -45,6 +46,12 @@ public sealed class Trial : ClusterActivity
 
     private static Task StopAsync(ClusterScope scope, string node) =>
         scope.ChangeAsync($"Stop {node}", Impact.StopsNode(node), () => scope.RunCommandAsync(node, "systemctl", "restart", "kubelet"));
+
+    private static async Task StopBothAsync(ClusterScope scope)
+    {
+        await StopAsync(scope, "master-1");
+        await StopAsync(scope, "master-2");
+    }
 
     private static async Task SwallowAsync(ClusterScope scope, string node)
     {

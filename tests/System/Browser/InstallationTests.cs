@@ -73,6 +73,8 @@ public sealed partial class InstallationTests(Chromium chromium, InstallationTes
 
             (await user.RunAsync("masterplan worker-add demo --workers 2")).ShouldContain("succeeded");
             inventory.Registrations.ShouldHaveSingleItem().Key.ShouldBe("demo-worker-2");
+            await OpenStudioAsync(user, "sample", "worker-configure", async designer =>
+                await designer.SelectAsync(await designer.AddAsync("Inventory", "Register node", 500, 300)));
         }
         finally
         {
@@ -132,7 +134,7 @@ public sealed partial class InstallationTests(Chromium chromium, InstallationTes
             var rehearsal = JsonNode.Parse(await user.RunAsync("masterplan rehearsal status --json"))!["pid"];
             var libraries = await user.RunAsync($"/bin/grep libcoreclr /proc/{rehearsal}/maps");
             libraries.ShouldContain(runtime);
-            await OpenStudioAsync(user, form);
+            await OpenStudioAsync(user, form, "worker-add", _ => Task.CompletedTask);
         }
         finally
         {
@@ -140,7 +142,7 @@ public sealed partial class InstallationTests(Chromium chromium, InstallationTes
         }
     }
 
-    private async Task OpenStudioAsync(UserShell user, string form)
+    private async Task OpenStudioAsync(UserShell user, string form, string workflow, Func<Designer, Task> draw)
     {
         var address = new Uri($"http://127.0.0.1:{FreePort()}");
         user.Variables["MASTERPLAN_ADMIN_PASSWORD"] = Password;
@@ -150,8 +152,9 @@ public sealed partial class InstallationTests(Chromium chromium, InstallationTes
             await UntilServingAsync(server);
             await using var window = await Window.OpenAsync(chromium, address, "admin", Password);
             var designer = new Designer(window);
-            await designer.OpenAsync("worker-add");
+            await designer.OpenAsync(workflow);
             await designer.Node("Start").WaitForAsync();
+            await draw(designer);
             await window.ShootAsync($"installed-{form}");
             window.Errors.ShouldBeEmpty();
         }

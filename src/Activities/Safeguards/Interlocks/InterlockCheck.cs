@@ -145,6 +145,10 @@ internal sealed class InterlockCheck(Func<Stakes, Facts, LossConsent, Ruling> de
         return Progress.NotYet(cause, wait.Reason);
     }
 
-    private static StopLock StopLockOf(ClusterScope scope, string node) =>
-        new(node, scope.Execution, scope.Clock.GetUtcNow() + scope.Tempo.ToReal(StopLock.Lease));
+    /// <summary>An own activity may continue before its stop takes effect. So it waits for its own lock, which only expires.</summary>
+    private static StopLock StopLockOf(ClusterScope scope, string node)
+    {
+        var holder = ClusterActivity.IsOwn(scope.Context.Activity.GetType()) ? $"{scope.Execution}/{node}" : scope.Execution;
+        return new(node, holder, scope.Clock.GetUtcNow() + scope.Tempo.ToReal(StopLock.Lease));
+    }
 }
