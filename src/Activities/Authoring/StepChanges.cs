@@ -37,7 +37,7 @@ public static class StepChanges
             if (impact != Impact.None)
                 await Freeze.PassAsync(scope, node);
             if (impact.Verb == Verbs.Delete)
-                await new DataLoss(shown, new Loss(LossKind.OwnChange, shown, $"{shown.TrimEnd('.')}.")).ConfirmAsync(scope);
+                await new DataLoss(shown, new Loss(LossKind.StoredObject, shown, $"{shown.TrimEnd('.')}.")).ConfirmAsync(scope);
 
             // A plan lists the harmless changes of a node's step under that node.
             if (impact == Impact.None && scope.Context.Activity is NodeActivity step)

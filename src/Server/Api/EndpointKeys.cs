@@ -2,7 +2,6 @@ using System.Collections.ObjectModel;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Activities.Http;
-using Masterplan.Runtime.Json;
 
 namespace Masterplan.Server.Api;
 

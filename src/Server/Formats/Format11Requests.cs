@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Masterplan.Activities.Migrations;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Steering;

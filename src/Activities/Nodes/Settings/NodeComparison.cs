@@ -1,4 +1,3 @@
-using Masterplan.Activities.ControlPlane.Masters;
 using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Nodes.WireGuard;

@@ -62,7 +62,7 @@ internal enum LossKind
     /// <summary>A local PersistentVolume or a hostPath.</summary>
     LocalData,
 
-    /// <summary>An object of Kubernetes that holds data.</summary>
+    /// <summary>An object of Kubernetes that holds data, or what a user's own activity deletes.</summary>
     StoredObject,
 
     /// <summary>Another object of Kubernetes is deleted or overwritten, or stops working.</summary>
@@ -82,9 +82,6 @@ internal enum LossKind
 
     /// <summary>A protection of the cluster that ends because the new spec omits its field.</summary>
     Safeguard,
-
-    /// <summary>What a user's own activity says that it deletes.</summary>
-    OwnChange,
 
     /// <summary>A sentence that explains the other losses.</summary>
     Remark,

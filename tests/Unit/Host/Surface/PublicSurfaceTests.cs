@@ -27,7 +27,7 @@ public sealed class PublicSurfaceTests
         Compare(path, offered, isUpdating: Environment.GetEnvironmentVariable("UPDATE_GOLDEN") == "1");
     }
 
-    /// <summary>docs/elsa.md and docs/tasks/own-activities.md show them. The build for Elsa has UseMasterplan.</summary>
+    /// <summary>docs/elsa.md and docs/own-activities.md show them. The build for Elsa has UseMasterplan.</summary>
     [Fact]
     public void The_documented_types_keep_their_names_and_are_public_with_the_activities_alone()
     {
