@@ -87,7 +87,7 @@ internal sealed partial class Adviser(Incident incident, string? cluster, string
         Cause.WrongValue => WrongValue(),
         Cause.ActivityMissing(var type) =>
             Say($"Put the assembly with '{type}' into the folder MASTERPLAN_ACTIVITIES. A server then continues the run by itself."),
-        Cause.OwnActivityFails => Say("Remove the cause that the message names, or correct the activity. A server loads it after a restart."),
+        Cause.OwnActivityFails => Say("Remove the cause that the message names, or correct the activity. A server then needs a restart."),
         Cause.RunTimedOut => Say("Check the cancelled steps for the one that took too long, or raise the limit in Studio."),
         Cause.RunTooLong => Say("Check the workflow for a loop or a circle of calls that never ends."),
         Cause.Other => Say($"Remove the cause that the message names. {Status} shows the cluster's problems and their remedies."),

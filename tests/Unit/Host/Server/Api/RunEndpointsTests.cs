@@ -101,7 +101,8 @@ public sealed class RunEndpointsTests : IAsyncLifetime
         await server.DisposeAsync();
         server = await TestServer.StartWithCloudAsync(replace: services =>
         {
-            // The watch would meet the fault first, at the server's start.
+            // The watches would meet the fault first, at the server's start.
+            services.Remove(services.Single(service => service.ImplementationType == typeof(ActivityWatch)));
             services.Remove(services.Single(service => service.ImplementationType == typeof(FreePortWatch)));
             services.AddSingleton<RunSteering>(_ => throw new ArgumentException("sesame"));
         });
