@@ -25,6 +25,7 @@ public sealed class ChangeStakesTests
         ["PendingDrain verb"] = [Verbs.Taint, Verbs.Untaint],
         ["PublishServices verb"] = [Verbs.Apply, Verbs.Delete],
         ["SshKeyChange verb"] = [Verbs.Authorize, Verbs.Revoke],
+        ["StepChanges impact.Verb"] = [Verbs.Change, Verbs.Delete, Verbs.Stop],
         ["VolumeRetention verb"] = [Verbs.Release, Verbs.Retain],
         ["WebhookConfiguration verb"] = [Verbs.Enforce, Verbs.Relax],
     };
