@@ -45,7 +45,7 @@ public sealed class OwnActivityTests
         plan.ShouldContain(refusal);
         plan.ShouldContain("demo-master-1/master/True demo-worker-1/worker/True, 2 registered, kubelet active");
         own.Writes.ShouldBeEmpty();
-        (await stage.KubectlAsync("get", "configmap", "own")).Errors.ShouldContain("not found");
+        (await stage.ApiClusterAsync()).Objects.Find("configmaps", "default", "own").ShouldBeNull();
     }
 
     [Theory]
@@ -88,7 +88,7 @@ public sealed class OwnActivityTests
         ended.Incidents.ShouldAllBe(incident => incident.Contains("its loop only reads"));
         ended.Summary["warnings"].ShouldContain("2 registered");
         own.Writes.ShouldBeEmpty();
-        (await stage.KubectlAsync("get", "configmap", "own")).ShouldSucceed();
+        (await stage.ApiClusterAsync()).Objects.Find("configmaps", "default", "own").ShouldNotBeNull();
     }
 
     [Theory]
