@@ -39,6 +39,29 @@ public sealed class FailureTests
     }
 
     [Theory]
+    [InlineData("PATCH")]
+    [InlineData("GET")]
+    [Trait("Length", "long")]
+    public async Task A_later_run_removes_the_cordon_that_an_ended_body_could_not_remove_and_keeps_a_wanted_one(string failingMethod)
+    {
+        await using var stage = new Stage();
+        await stage.BootstrapAsync();
+        var always = Step("Always", new { timeLimit = "1m" }, Step("CordonNode", new { node = "worker-1" }), Step("Elsa.Delay", new { timeSpan = "01:00:00" }));
+        await ImportAsync(stage, Chain((Step("CordonNode", new { node = "master-1" }), "Done"), (always, "Timed out"), (Step("Elsa.End"), "")));
+        using var running = stage.Start(Run);
+        await stage.UntilAsync(async () => (await HeldAsync(stage)).Contains("demo-worker-1"));
+        var isAway = true;
+        stage.FailRequests(request => isAway && request.RequestUri!.Port == 6443 && request.Method.Method == failingMethod);
+
+        (await running.EndAsync()).ShouldSucceed();
+        isAway = false;
+        (await HeldAsync(stage)).ShouldContain("demo-worker-1");
+        (await stage.RunAsync("bootstrap", "demo")).ShouldSucceed();
+
+        string.Join(' ', await HeldAsync(stage)).ShouldBe("demo-master-1");
+    }
+
+    [Theory]
     [InlineData(false, "")]
     [InlineData(true, "demo-master-1 lock")]
     public async Task Time_limit_ends_the_command_cordon_and_lock_of_its_body_only(bool holdsMore, string left)

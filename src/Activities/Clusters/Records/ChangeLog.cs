@@ -36,6 +36,27 @@ internal sealed class ChangeLog(IDbContextFactory<ClusterDatabase> databases, Ti
             : Writer.ExecuteAsync($"WITH given AS (VALUES {rows}) {statement}", values, cancellationToken);
     }
 
+    /// <summary>Records changes that the run has tried in vain.</summary>
+    public async Task NoteAttemptAsync(string run, string cluster, IEnumerable<Change> changes, CancellationToken cancellationToken)
+    {
+        await using var database = await databases.CreateDbContextAsync(cancellationToken);
+        database.Changes.AddRange(changes.Select(change => new ChangeRow
+        {
+            Run = run, Cluster = cluster, At = clock.GetUtcNow(), Kind = Word(change.Kind), What = change.What, Data = change.Data.ToJson(),
+        }));
+        await database.SaveChangesAsync(cancellationToken);
+    }
+
+    /// <summary>By node: whether the run has last cordoned it, or has last tried to uncordon it.</summary>
+    public async Task<Dictionary<string, bool>> CordonsAsync(string run, string cluster, CancellationToken cancellationToken)
+    {
+        var rows = await RowsAsync(row => row.Run == run && row.Cluster == cluster, cancellationToken);
+        return rows.Select(row => ChangeOf(row).Data)
+            .Where(change => change.Verb is Verbs.Cordon or Verbs.Uncordon)
+            .GroupBy(change => change.Name)
+            .ToDictionary(ofNode => ofNode.Key, ofNode => ofNode.Last().Verb == Verbs.Cordon);
+    }
+
     public Task<int> CountAsync(string run, CancellationToken cancellationToken = default) => CountAsync(run, null, cancellationToken);
 
     public Task<int> CountAsync(string run, string? what, CancellationToken cancellationToken) => databases.UseAsync(

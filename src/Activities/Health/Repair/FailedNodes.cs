@@ -14,6 +14,9 @@ internal sealed record UnhealthyNode(string Name, string Why, DateTimeOffset? Ch
 /// <summary>The masters and workers that are not Ready, and the number of workers that are.</summary>
 internal sealed record FailedNodes(IReadOnlyList<UnhealthyNode> Masters, IReadOnlyList<UnhealthyNode> Workers, int ReadyWorkers)
 {
+    /// <summary>The workers that are not Ready, but that another run keeps from a repair.</summary>
+    public IReadOnlyList<UnhealthyNode> Held { get; init; } = [];
+
     /// <summary>Nodes that were never configured do not count, unless a repair has left them so.
     /// Neither do those that another run takes away on purpose.</summary>
     public static async Task<FailedNodes> ReadAsync(ClusterScope scope, RepairRecord record)
@@ -23,8 +26,8 @@ internal sealed record FailedNodes(IReadOnlyList<UnhealthyNode> Masters, IReadOn
         var built = snapshot.Built.Select(node => node.Name).Concat(snapshot.Members).ToHashSet(StringComparer.Ordinal);
         var watched = scope.Plan.AllNodes.Where(node => built.Contains(node.Name) || record.HasTouched(node.Name));
         var situation = await scope.SituationAsync();
-        return Of(watched.Where(node => Arbiter.Decide(new Request.Repair(scope.Run, node.Name, Replaces: false), situation).IsYes),
-            registered);
+        var byRight = watched.ToLookup(node => Arbiter.Decide(new Request.Repair(scope.Run, node.Name, Replaces: false), situation).IsYes);
+        return Of(byRight[true], registered) with { Held = Of(byRight[false], registered).Workers };
     }
 
     public static FailedNodes Of(IEnumerable<PlannedNode> watched, IEnumerable<V1Node> registered)

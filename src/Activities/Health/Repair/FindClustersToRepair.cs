@@ -100,7 +100,8 @@ public sealed class FindClustersToRepair : DurableActivity
         var busy = runs.Where(run => run.Pace != RunPace.Halted).SelectMany(run => run.BusyNodes);
         var failed = health?.Masters.Concat(scope.Plan.Spec.Repair.Enabled ? [] : health.Workers) ?? [];
         var unproven = busy.Select(node => node.Name).Concat(failed.Select(node => node.Name));
-        return finding with { IsDue = isDue, IsMasterDue = isMasterDue, Unproven = [.. unproven] };
+        var down = health?.Workers.Concat(health.Held).Select(node => node.Name) ?? [];
+        return finding with { IsDue = isDue, IsMasterDue = isMasterDue, Unproven = [.. unproven], DownWorkers = [.. down] };
     }
 
     private static Task<bool> MayStartAsync(ClusterScope scope, string workflow) =>
@@ -152,7 +153,14 @@ public sealed class FindClustersToRepair : DurableActivity
         /// <summary>The nodes that a run is changing, or that are down and not overdue yet.</summary>
         public IReadOnlyList<string> Unproven { get; init; } = [];
 
-        public bool Covers(Notice problem) => IsComplete && !problem.Nodes.Intersect(Unproven).Any();
+        public IReadOnlyList<string> DownWorkers { get; init; } = [];
+
+        /// <summary>A worker that a run has let go is still down until its repair.</summary>
+        public bool Covers(Notice problem)
+        {
+            var wasHeld = problem.Cause!.EndsWith($"/{RepairNotices.HeldCause}", StringComparison.Ordinal);
+            return IsComplete && !problem.Nodes.Intersect(wasHeld ? DownWorkers : Unproven).Any();
+        }
 
         public static Finding Skipped(string? warning) => new() { IsComplete = false, Warning = warning };
     }

@@ -7,6 +7,7 @@ namespace Masterplan.Activities.Health.Repair;
 internal sealed class RepairNotices(ClusterPlan plan)
 {
     public const string Prefix = "repair/";
+    public const string HeldCause = "held";
     private const int MostNamed = 10;
 
     private static readonly Remedy[] ByHand =
@@ -73,6 +74,12 @@ internal sealed class RepairNotices(ClusterPlan plan)
 
         foreach (var (node, failure) in record.Failed)
             yield return Failed(node, failure);
+
+        if (policy.HeldTooLong(health) is [_, ..] held)
+        {
+            yield return Unrepaired(HeldCause, $"A worker of cluster '{Cluster}' is not Ready, and a run holds it", held,
+                $"It is repaired when that run has ended. `masterplan status {Cluster}` names the run.");
+        }
 
         var waiting = policy.Overdue(record, health.Workers).FindAll(worker => !record.Failed.ContainsKey(worker.Name));
         if (policy.IsOverdue(record.BrakedSince))

@@ -9,6 +9,7 @@ internal sealed class RepairPolicy(ClusterSpec spec, DateTimeOffset now)
     private const string NoWitness = "No other worker is Ready, so the fault may be on the path to the API, and not in the machine.";
     private const string Braked = "Too many other workers have stopped being Ready.";
     private static readonly TimeSpan Day = TimeSpan.FromHours(24);
+    private static readonly TimeSpan LongestTurn = TimeSpan.FromMinutes(30);
     public static readonly TimeSpan PauseAfterFailure = TimeSpan.FromHours(1);
 
     /// <summary>Many dead workers probably have one cause outside of them. All of several always do, whatever the spec allows.</summary>
@@ -20,6 +21,10 @@ internal sealed class RepairPolicy(ClusterSpec spec, DateTimeOffset now)
     }
 
     public bool IsOverdue(DateTimeOffset? since) => now - since >= TimeSpan.FromMinutes(spec.Repair.AfterMinutes);
+
+    /// <summary>No reboot or upgrade keeps a worker away for that long.</summary>
+    public List<UnhealthyNode> HeldTooLong(FailedNodes health) =>
+        [.. health.Held.Where(worker => IsOverdue(worker.ChangedAt + LongestTurn))];
 
     public bool IsLimitReached(RepairRecord record) => record.Counted.Values.Count(began => now - began < Day) >= spec.Repair.PerDay;
 

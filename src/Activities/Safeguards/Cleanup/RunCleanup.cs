@@ -22,6 +22,7 @@ internal sealed class RunCleanup(
     DisruptionLock disruptionLock,
     ResourceLedger ledger,
     IKubernetesClients kubernetes,
+    ChangeLog changes,
     RebootLock rebootLock)
 {
     private static readonly ResiliencePipeline Retries = new ResiliencePipelineBuilder().AddRetry(new()
@@ -37,7 +38,7 @@ internal sealed class RunCleanup(
         foreach (var cluster in await registry.ListAsync(cancellationToken))
         {
             var uncordoning = new List<Exception>();
-            await TryAsync(() => UncordonAsync(cluster.Name, run, _ => true, cancellationToken), uncordoning);
+            await EndCordonsAsync(cluster.Name, run, _ => true, uncordoning, cancellationToken);
 
             // A broken cluster that the run never changed has none of its cordons.
             if (uncordoning.Count > 0
@@ -54,7 +55,7 @@ internal sealed class RunCleanup(
 
     /// <summary>The changes are recorded for the scope's run.</summary>
     internal async Task SweepAsync(
-        ClusterScope scope, KubernetesApi api, Func<string, Task<bool>> isReservedBy)
+        ClusterScope scope, KubernetesApi api, IsReserved isReservedBy)
     {
         var (records, token) = (scope.Service<DrainRecords>(), scope.CancellationToken);
         var spares = await records.SparesAsync(scope.Cluster, token);
@@ -66,7 +67,8 @@ internal sealed class RunCleanup(
                 await PendingDrain.RemoveAsync(scope, api, node);
 
             // The volumes of a node that is not Ready may depend on the taint beside its cordon.
-            if (run is not null && node.IsReady() && !await isReservedBy(run) && !await KeepsCordonAsync(scope.Cluster, node, token))
+            var isLeft = run is not null && node.IsReady() && !await isReservedBy(run, node.Name());
+            if (isLeft && !await KeepsCordonAsync(scope.Cluster, node, token))
             {
                 var change = Cordon.Removing(node.Name());
                 await scope.ChangeAsync([change], () => Cordon.RemoveAsync(api, node, token));
@@ -88,7 +90,7 @@ internal sealed class RunCleanup(
 
     /// <summary>Lists the cordons and surge pods that the sweep removes at the end of the previewed run.</summary>
     internal static async Task PreviewAsync(
-        Preview preview, IEnumerable<V1Node> nodes, IEnumerable<ExtraReplica> extras, Func<string, Task<bool>> isReservedBy)
+        Preview preview, IEnumerable<V1Node> nodes, IEnumerable<ExtraReplica> extras, IsReserved isReservedBy)
     {
         foreach (var extra in extras)
         {
@@ -107,7 +109,7 @@ internal sealed class RunCleanup(
 
             // The run starts a closed machine, and waits for its node.
             var endsReady = node.IsReady() || preview.Closed.ContainsKey(name);
-            if (endsReady && !await isReservedBy(run))
+            if (endsReady && !await isReservedBy(run, name))
                 preview.Changes.Enqueue(Cordon.Removing(name));
         }
     }
@@ -170,17 +172,33 @@ internal sealed class RunCleanup(
         }
     }
 
-    internal async Task UncordonAsync(
+    /// <summary>The record of a vain attempt tells a later sweep that the cordon was not left on purpose.</summary>
+    internal async Task EndCordonsAsync(
+        string cluster, string run, Func<string, bool> isDue, List<Exception> failures, CancellationToken token)
+    {
+        var isDone = false;
+        await TryAsync(async () => isDone = await UncordonAsync(cluster, run, node => isDue(node.Name()), token), failures);
+        if (isDone)
+            return;
+
+        var left = (await changes.CordonsAsync(run, cluster, token)).Where(cordon => cordon.Value && isDue(cordon.Key));
+        await changes.NoteAttemptAsync(run, cluster, left.Select(cordon => Cordon.Removing(cordon.Key)), token);
+    }
+
+    /// <summary>False if no API server is ready.</summary>
+    internal async Task<bool> UncordonAsync(
         string cluster, string run, Predicate<V1Node> isDue, CancellationToken cancellationToken)
     {
         if (await FindApiServerAsync(cluster, cancellationToken) is not { } api)
-            return;
+            return false;
 
         foreach (var node in await api.NodesAsync(cancellationToken))
         {
             if (node.GetAnnotation(Cordon.Annotation) == run && isDue(node) && !await KeepsCordonAsync(cluster, node, cancellationToken))
                 await Cordon.RemoveAsync(api, node, cancellationToken);
         }
+
+        return true;
     }
 
     /// <summary>Leaves the cordon to the commands that may still run on the node.</summary>
@@ -208,3 +226,6 @@ internal sealed class RunCleanup(
         }
     }
 }
+
+/// <summary>Whether a run still wants its temporary change. For a cordon, the node is named.</summary>
+internal delegate Task<bool> IsReserved(string run, string? cordoned = null);

@@ -35,7 +35,7 @@ internal sealed class BodyEnds(
 
         // A child that is part of its parent's run cannot see what the parent has asked for.
         var isWholeRun = instance == run;
-        await RunCleanup.TryAsync(() => Cleanup.UncordonAsync(cluster, run, node => Ends(node.Name()), token), failures);
+        await Cleanup.EndCordonsAsync(cluster, run, Ends, failures, token);
         foreach (var drain in DrainReservation.Of(reservations, cluster).Where(drain => drain.Run == run && Ends(drain.Node)))
             await leftovers.UndoDrainAsync(cluster, drain.Node, token);
         foreach (var work in await NodeReservation.ListAsync(reservations, cluster, token))

@@ -94,7 +94,7 @@ internal sealed class RunEnds(
     public async Task UndoAsync(ClusterScope scope)
     {
         var api = await scope.AnyApiServerAsync();
-        await Cleanup.SweepAsync(scope, api, run => IsReservedInAsync(scope.Cluster, run, scope.CancellationToken));
+        await Cleanup.SweepAsync(scope, api, (run, node) => IsReservedInAsync(scope.Cluster, run, node, scope.CancellationToken));
     }
 
     /// <summary>A user's own workflow may succeed and leave a node cordoned on purpose.</summary>
@@ -119,17 +119,24 @@ internal sealed class RunEnds(
 
             var nodes = await api.NodesAsync(token);
             var extras = await scope.Service<DrainRecords>().ReplicasAsync(spec.Name, token);
-            await RunCleanup.PreviewAsync(preview, nodes, extras, run => IsReservedInAsync(spec.Name, run, token));
+            await RunCleanup.PreviewAsync(preview, nodes, extras, (run, node) => IsReservedInAsync(spec.Name, run, node, token));
         }
     }
 
     /// <summary>A backup from the middle of a run has cordons that the run has removed before its end.</summary>
-    private async Task<bool> IsReservedInAsync(string cluster, string id, CancellationToken token)
+    private async Task<bool> IsReservedInAsync(string cluster, string id, string? cordoned, CancellationToken token)
     {
         if (!await IsReservedAsync(id, token))
             return false;
 
         var run = await instances.FindAsync(id, token);
+        if (run is { FinishedAt: not null } && cordoned is not null)
+        {
+            var cordons = await changes.CordonsAsync(id, cluster, token);
+            if (!cordons.GetValueOrDefault(cordoned, true))
+                return false;
+        }
+
         return LastRestore.Find(reservations, cluster)?.HasUndone(run?.FinishedAt) != true;
     }
 
@@ -171,8 +178,8 @@ internal sealed class RunEnds(
             await Cleanup.SweepRestoredAsync(scope, api);
         }
 
-        async Task<bool> IsReservedByAnotherAsync(string run) =>
-            run != ending.Id && await IsReservedInAsync(cluster, run, token);
+        async Task<bool> IsReservedByAnotherAsync(string run, string? cordoned) =>
+            run != ending.Id && await IsReservedInAsync(cluster, run, cordoned, token);
     }
 
     /// <summary>An ending run cannot wait for pods and instances, so another run removes the rest.</summary>

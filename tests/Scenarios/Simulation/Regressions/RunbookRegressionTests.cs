@@ -31,6 +31,11 @@ public sealed class RunbookRegressionTests
 
     [Fact]
     [Trait("Length", "long")]
+    public Task A_dead_worker_is_reported_while_a_run_waits_for_its_drain() =>
+        Script.WithTwoWorkers("cutting-command worker-hangs#1@1").ShouldReachAsync("hangs | is not Ready, and a run holds it");
+
+    [Fact]
+    [Trait("Length", "long")]
     public Task An_operation_is_not_blamed_for_the_drain_of_a_users_workflow() =>
         Script.WithTwoWorkers("rotate-key own-reboot@1")
             .ShouldReachAsync("own-reboot has succeeded | rotation has succeeded");
