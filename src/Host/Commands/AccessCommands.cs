@@ -44,6 +44,13 @@ internal static class AuditCommand
 {
     private static readonly Option<string?> Cluster =
         new("--cluster") { Description = "Only the entries of this cluster.", HelpName = "NAME" };
+    private static readonly Option<string?> Who = CommonOptions.Of<string?>("--who", "NAME", "Only those of this user or API key.");
+
+    private static readonly Option<string?> Since =
+        CommonOptions.Of<string?>("--since", "TIME", $"Only those since this time, as in {PastTime.Examples}.");
+
+    private static readonly Option<string?> Until = CommonOptions.Of<string?>("--until", "TIME", "Only those until this time.");
+
     private static readonly Option<bool> Verify = new("--verify") { Description = "Check that no line was changed or removed." };
 
     /// <summary>A check reads the backups' manifests in all buckets.</summary>
@@ -52,14 +59,14 @@ internal static class AuditCommand
     public static Command Create() =>
         new Command("audit", "Show who did what to which cluster, newest first.")
         {
-            Cluster, Verify, CommonOptions.Server, SavedAuditLogsCommand.Create(),
+            Cluster, Who, Since, Until, Verify, CommonOptions.Server, SavedAuditLogsCommand.Create(),
         }.Running(async (parsed, cancellationToken) =>
         {
             await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.None, cancellationToken);
             host.Patience = Patience;
             if (parsed.GetValue(Verify))
                 return Write(await host.GetAsync<AuditCheck>("api/audit/check", cancellationToken), parsed.GetValue(CommonOptions.Json));
-            Write(await ReadAsync(host, parsed.GetValue(Cluster), cancellationToken), parsed.GetValue(CommonOptions.Json));
+            Write(await ReadAsync(host, parsed, cancellationToken), parsed.GetValue(CommonOptions.Json));
             return ExitCodes.Success;
         });
 
@@ -87,14 +94,16 @@ internal static class AuditCommand
             yield return $"A bucket confirms the first {confirmed} lines.";
     }
 
-    private static async Task<IReadOnlyList<AuditEntry>> ReadAsync(HostClient host, string? cluster, CancellationToken cancellationToken)
+    private static async Task<IReadOnlyList<AuditEntry>> ReadAsync(HostClient host, ParseResult parsed, CancellationToken cancellationToken)
     {
+        Option<string?>[] filters = [Cluster, Who, Since, Until];
+        var filter = QueryString.Create(filters.Select(one => KeyValuePair.Create(one.Name.TrimStart('-'), parsed.GetValue(one))));
         var entries = new List<AuditEntry>();
         IReadOnlyList<AuditEntry> page;
         do
         {
             page = await host.GetAsync<IReadOnlyList<AuditEntry>>(
-                $"api/audit?cluster={Uri.EscapeDataString(cluster ?? "")}&skip={entries.Count}&take={AccessEndpoints.LargestPage}",
+                $"api/audit{filter}&skip={entries.Count}&take={AccessEndpoints.LargestPage}",
                 cancellationToken);
             entries.AddRange(page);
         }

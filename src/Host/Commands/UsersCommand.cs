@@ -1,6 +1,7 @@
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Setup;
 using Masterplan.Server.Api;
+using Masterplan.Server.Exports;
 using static Masterplan.Host.Commands.AccessCommands;
 
 namespace Masterplan.Host.Commands;
@@ -12,15 +13,22 @@ internal static class UsersCommand
     private static readonly Option<string[]> KeepKey =
         CommonOptions.Of<string[]>("--keep-key", "NAME", "Let this API key of the user stay valid; repeat it for more.");
 
+    private static readonly Argument<AccessRole> NewRole = new("role") { Description = "viewer, operator or admin." };
+
+    private static readonly Option<bool> Own =
+        CommonOptions.Of<bool>("--own", null, "Ask for the current password first, so that a key of any role is enough.");
+
     private static readonly Option<bool> RevokeKeys = new("--revoke-keys") { Description = "It is the default.", Hidden = true };
 
-    public static Command Users() => new Command("users", "The users who may log in: list, add, limit, password, remove.")
+    public static Command Users() => new Command("users", "The users who may log in: list, add, role, limit, password, remove.")
     {
         new Command("add", "Add a user; the password is read from standard input.") { Name, CommonOptions.Server, Role, Cluster }
             .Asking(AddAsync),
         new Command("limit", "Set the clusters that an operator may change.") { Name, CommonOptions.Server, Cluster, AllClusters }
             .Asking(LimitAsync),
-        new Command("password", "Set a user's password, read from standard input. Their sessions end.") { Name, CommonOptions.Server }
+        new Command("role", "Change a user's role. Their API keys with a higher role end.") { Name, NewRole, CommonOptions.Server }
+            .Asking(SetRoleAsync),
+        new Command("password", "Set a user's password, read from standard input. Their sessions end.") { Name, Own, CommonOptions.Server }
             .Asking(SetPasswordAsync),
         new Command("remove", "Remove a user with their sessions and API keys, and name their other credentials.")
         {
@@ -69,8 +77,27 @@ internal static class UsersCommand
 
     private static async Task SetPasswordAsync(HostClient host, ParseResult parsed, CancellationToken token)
     {
-        await host.PostAsync($"{Path("users", parsed)}/password", new PasswordRequest(Password()), token);
+        if (parsed.GetValue(Own))
+            await host.PostAsync($"{Path("users", parsed)}/own-password", ReadBothPasswords(), token);
+        else
+            await host.PostAsync($"{Path("users", parsed)}/password", new PasswordRequest(Password()), token);
         Say($"The user '{parsed.GetValue(Name)}' has a new password, and must log in again.");
+    }
+
+    private static OwnPasswordRequest ReadBothPasswords()
+    {
+        if (!Console.IsInputRedirected)
+            return new(Passphrase.ReadHidden("Current password: "), Password());
+
+        return UserInput.Secret("The passwords").ReplaceLineEndings("\n").TrimEnd('\n').Split('\n') is [var current, var next]
+            ? new(current, next)
+            : throw new CommandException("Standard input needs two lines: the current password, and the new one.", ExitCodes.BadInput);
+    }
+
+    private static async Task SetRoleAsync(HostClient host, ParseResult parsed, CancellationToken token)
+    {
+        await host.PostAsync($"{Path("users", parsed)}/role", new RoleRequest(parsed.GetValue(NewRole)), token);
+        Say($"The user '{parsed.GetValue(Name)}' now has the role {parsed.GetValue(NewRole)}.");
     }
 
     private static async Task RemoveAsync(HostClient host, ParseResult parsed, CancellationToken token)

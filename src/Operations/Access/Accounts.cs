@@ -146,6 +146,25 @@ internal sealed partial class Accounts(AccessStore store, ISecretStore secrets, 
         UserAccount WithNewPassword(UserAccount user) => user with { PasswordHash = changed.PasswordHash, Stamp = changed.Stamp };
     }
 
+    /// <summary>Only an operator keeps a limit to clusters. Returns false for an unknown user.</summary>
+    public async Task<bool> SetRoleAsync(string name, AccessRole role)
+    {
+        if (Find(name) is not { } user)
+            return false;
+        if (!Enum.IsDefined(role))
+            throw new ConfigurationException($"The user '{name}'", "role", $"'{role}' is not a role; use viewer, operator or admin.");
+        if (user.PasswordHash.Length == 0)
+            throw new ConfigurationException($"The user '{name}'", "name", "The identity provider's groups decide for this user.");
+
+        await store.ChangeAsync(list => list with { Users = [.. list.Users.Select(one => IsNamed(one.Name, name) ? WithRole(one) : one)] });
+        return true;
+
+        UserAccount WithRole(UserAccount one) => one with { Role = role, Clusters = role == AccessRole.Operator ? one.Clusters : null };
+    }
+
+    public bool IsLastAdmin(string name) =>
+        List.Users.Where(user => user.Role == AccessRole.Admin).ToList() is [var only] && IsNamed(only.Name, name);
+
     public Task<bool> RemoveUserAsync(string name) =>
         store.ChangeAsync(list => list with { Users = [.. list.Users.Where(user => !IsNamed(user.Name, name))] });
 

@@ -45,12 +45,27 @@ internal sealed class AuditLog(IDbContextFactory<ClusterDatabase> databases, ISh
 
     public static string? AddressOf(HttpContext context) => context.Connection.RemoteIpAddress?.ToString();
 
+    /// <summary>The person and the time are only in a line's JSON, so this reads the lines until it has enough.</summary>
+    public async Task<IReadOnlyList<AuditEntry>> SearchAsync(AuditFilter filter, int skip, int take, CancellationToken cancellationToken)
+    {
+        if (filter is { Who: null, Since: null, Until: null })
+            return await ReadAsync(filter.Cluster, skip, take, cancellationToken);
+
+        await using var database = await databases.CreateDbContextAsync(cancellationToken);
+        var entries = LinesOf(database, filter.Cluster).AsAsyncEnumerable().Select(json => RuntimeJson.Deserialize<AuditEntry>(json)!);
+        return await entries.Where(filter.Admits).Skip(skip).Take(take).ToListAsync(cancellationToken);
+    }
+
+    private static IQueryable<string> LinesOf(ClusterDatabase database, string? cluster) => database.Audit
+        .Where(row => cluster == null || row.Cluster == cluster)
+        .Where(row => !database.Audit.Any(outcome => outcome.Intent == row.Id))
+        .OrderByDescending(row => row.Id)
+        .Select(row => row.Json);
+
     public async Task<IReadOnlyList<AuditEntry>> ReadAsync(string? cluster, int skip, int take, CancellationToken cancellationToken)
     {
         await using var database = await databases.CreateDbContextAsync(cancellationToken);
-        var lines = await database.Audit.Where(row => cluster == null || row.Cluster == cluster)
-            .Where(row => !database.Audit.Any(outcome => outcome.Intent == row.Id))
-            .OrderByDescending(row => row.Id).Skip(skip).Take(take).Select(row => row.Json).ToListAsync(cancellationToken);
+        var lines = await LinesOf(database, cluster).Skip(skip).Take(take).ToListAsync(cancellationToken);
         return lines.ConvertAll(json => RuntimeJson.Deserialize<AuditEntry>(json)!);
     }
 
@@ -92,6 +107,9 @@ internal sealed class AuditLog(IDbContextFactory<ClusterDatabase> databases, ISh
 
 internal sealed partial record AuditEntry
 {
+    public const string Approval = "Approve a plan";
+    public const string Rejection = "Reject a plan";
+
     public required DateTimeOffset At { get; init; }
 
     /// <summary>A user, an API key, or the account of the operating system that used the command line.</summary>
@@ -123,7 +141,13 @@ internal sealed partial record AuditEntry
 
     /// <summary>The log records the request, not the end of its run.</summary>
     [JsonIgnore]
-    public string OutcomeText => this is { Outcome: "done", Run: not null } ? "accepted" : Outcome;
+    public string OutcomeText => this switch
+    {
+        { Outcome: "done", What: Approval } => "approved",
+        { Outcome: "done", What: Rejection } => "rejected",
+        { Outcome: "done", Run: not null } => "accepted",
+        _ => Outcome,
+    };
 
     /// <summary>The current names of the users' workflows that this line mentions, by their ids. The stored line lacks them.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

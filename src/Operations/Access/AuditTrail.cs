@@ -1,5 +1,6 @@
 using Masterplan.Runtime.Store;
 using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Routing;
 
 namespace Masterplan.Operations.Access;
 
@@ -120,10 +121,17 @@ internal static class AuditTrail
             Reason = notes.Reason,
             Changes = notes.Changes,
             Kubeconfig = notes.Kubeconfig,
-            Cluster = subject?.Cluster,
+            Cluster = subject?.Cluster ?? ClusterInRoute(context),
             Run = subject?.Run,
             Outcome = status < 400 ? "done" : status < 500 ? $"refused ({status})" : $"failed ({status})",
         };
+    }
+
+    /// <summary>A refused request never reaches the code that names its cluster.</summary>
+    private static string? ClusterInRoute(HttpContext context)
+    {
+        var pattern = (context.GetEndpoint() as RouteEndpoint)?.RoutePattern.RawText ?? "";
+        return pattern.Contains("/clusters/{name}", StringComparison.Ordinal) ? context.GetRouteValue("name") as string : null;
     }
 
     /// <summary>The action with the user, key, lock or registry that its route names.</summary>
@@ -131,7 +139,8 @@ internal static class AuditTrail
     {
         if (context.GetEndpoint()!.Metadata.GetMetadata<AuditedAttribute>() is not { What: { } what, Names: null })
             return null;
-        var names = context.Request.RouteValues.Values.Select(value => $"{value}").Except([subject?.Cluster, subject?.Run]).ToList();
+        string?[] concerned = [subject?.Cluster ?? ClusterInRoute(context), subject?.Run];
+        var names = context.Request.RouteValues.Values.Select(value => $"{value}").Except(concerned).ToList();
         return names.Count == 0 ? null : $"{what}: {string.Join(", ", names)}";
     }
 

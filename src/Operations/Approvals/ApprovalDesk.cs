@@ -117,7 +117,12 @@ internal sealed class ApprovalDesk(ApprovalBook book, IWorkflowInstances instanc
         if (await book.WhyVoidAsync(approval, cancellationToken) is { } why)
             return ApprovalLine.Of(await book.VoidAsync(approval, why, cancellationToken));
 
-        return line;
+        var run = await instances.FindAsync(approval.Run, cancellationToken);
+        return line with
+        {
+            StartedBy = run is null ? null : Caller.Of(run)?.Name,
+            NeedsOtherPersonThan = await secondPerson.FirstPersonAsync(approval, cancellationToken),
+        };
     }
 }
 
@@ -136,6 +141,12 @@ internal sealed record ApprovalLine(
 {
     public const string Open = "open";
     public const string Withdrawn = "withdrawn";
+
+    /// <summary>While it is open: the user or API key that has started the run.</summary>
+    public string? StartedBy { get; init; }
+
+    /// <summary>While it is open: the person who may not approve, because the spec demands a second one.</summary>
+    public string? NeedsOtherPersonThan { get; init; }
 
     public string? DecidedBy { get; init; }
 

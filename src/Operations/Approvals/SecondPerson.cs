@@ -53,6 +53,12 @@ internal sealed class SecondPerson(
         return true;
     }
 
+    /// <summary>Null if anybody may approve.</summary>
+    public async Task<string?> FirstPersonAsync(Approval approval, CancellationToken cancellationToken) =>
+        await IsDemandedAsync(approval.Cluster, cancellationToken)
+            ? await StarterOfAsync(approval.Instance, cancellationToken) ?? approval.FirstApprover
+            : null;
+
     /// <summary>A skip would let a run continue as if its question had been approved.</summary>
     public async Task CheckSkipAsync(string run, CancellationToken cancellationToken)
     {

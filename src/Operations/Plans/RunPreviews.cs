@@ -73,6 +73,10 @@ internal sealed class RunPreviews(
     public Task<OwnRunPreview> ReadAsync(StartRequest start, CancellationToken cancellationToken) =>
         ReadAsync(start.DefinitionId, new(start.Input), WalkOf(start), cancellationToken);
 
+    /// <summary>The plan of the version that the request names, which may be a draft, and may build its cluster.</summary>
+    public Task<OwnRunPreview> ReadVersionAsync(StartRequest start, CancellationToken cancellationToken) =>
+        ReadAsync(start.DefinitionId, new(start.Input), WalkOf(start), cancellationToken, mayBeNew: true);
+
     /// <summary>The plan of any part of a workflow.</summary>
     public async Task<OwnRunPreview> ReadAsync(
         string workflow, RunInput input, PlanWalk steps, CancellationToken cancellationToken, bool mayBeNew = false)

@@ -24,9 +24,17 @@ internal sealed class WorkflowWalk(IServiceProvider services, UnpublishedWorkflo
         string workflow, IDictionary<string, object?> input, Preview preview, CancellationToken cancellationToken) =>
         WalkAsync(new(workflow) { Input = input }, preview, cancellationToken);
 
-    /// <summary>Begins at the request's trigger, if it names one.</summary>
-    public async Task WalkAsync(StartRequest start, Preview preview, CancellationToken cancellationToken) =>
-        await WalkAsync(start, await unpublished(), preview, cancellationToken);
+    /// <summary>Takes the request's version and begins at its trigger, if it names them.</summary>
+    public async Task WalkAsync(StartRequest start, Preview preview, CancellationToken cancellationToken)
+    {
+        var documents = (await unpublished()).ToDictionary();
+        var definitions = services.GetRequiredService<IWorkflowDefinitions>();
+        var named = start.DefinitionVersionId is { } id ? await definitions.FindByVersionIdAsync(id, cancellationToken) : null;
+        if (named is { IsPublished: false })
+            documents[named.DefinitionId] = named.Document;
+
+        await WalkAsync(start, documents, preview, cancellationToken);
+    }
 
     public async Task WalkOperationAsync(
         string operation, JsonObject inputs, Preview preview, CancellationToken cancellationToken)
@@ -47,7 +55,7 @@ internal sealed class WorkflowWalk(IServiceProvider services, UnpublishedWorkflo
         }
     }
 
-    /// <summary>The run and its active children keep their versions. Later children get the published ones.</summary>
+    /// <summary>The run and its active children keep their versions. Later children get those that the run has pinned.</summary>
     public async Task WalkRunAsync(string run, Preview preview, CancellationToken cancellationToken)
     {
         var instances = services.GetRequiredService<IWorkflowInstances>();
@@ -56,10 +64,12 @@ internal sealed class WorkflowWalk(IServiceProvider services, UnpublishedWorkflo
         var children = await instances.DescendantsAsync(run, cancellationToken);
 
         var documents = (await unpublished()).ToDictionary();
+        foreach (var pinned in await definitions.PinnedAsync(instance.RootInstanceId, cancellationToken))
+            documents[pinned.DefinitionId] = pinned.Document;
         foreach (var member in children.Where(child => child.FinishedAt is null).Append(instance))
         {
-            if (await definitions.FindByVersionIdAsync(member.DefinitionVersionId, cancellationToken) is { } pinned)
-                documents[member.DefinitionId] = pinned.Document;
+            if (await definitions.FindByVersionIdAsync(member.DefinitionVersionId, cancellationToken) is { } own)
+                documents[member.DefinitionId] = own.Document;
         }
 
         await WalkAsync(new(instance.DefinitionId) { Input = RunInput.Of(instance).Values }, documents, preview, cancellationToken);

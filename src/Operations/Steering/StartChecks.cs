@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Masterplan.Activities.Backups;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Safeguards.Reservations;
@@ -7,11 +8,13 @@ using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Runs.Reservations;
 using Masterplan.Operations.Runs.Webhooks;
 using Masterplan.Operations.Setup;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Json;
 using Masterplan.Runtime.Runs;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Operations.Steering;
 
@@ -24,6 +27,9 @@ internal sealed class StartChecks(
     WebhookAddress webhooks,
     ActiveRuns active)
 {
+    /// <summary>By the ID of a published version.</summary>
+    private readonly ConcurrentDictionary<string, (long Changes, WrittenNames Names)> _written = new(StringComparer.Ordinal);
+
     /// <summary>Without a cluster, some operations look for the clusters that are due.</summary>
     public static bool IsOperationOfCluster(StartRequest start) =>
         Operation.Find(start.DefinitionId) is { } operation
@@ -46,8 +52,35 @@ internal sealed class StartChecks(
 
         if (Operation.Find(start.DefinitionId) is not null)
             Refuse(start.DefinitionId, webhooks.Faults(input.Webhook));
+        await CheckNamesAsync(start, cancellationToken);
         await CheckClustersAsync(clusters, cancellationToken);
         return start;
+    }
+
+    /// <summary>A misspelt name in a later step would stop the run only after the changes of the earlier ones.</summary>
+    public async Task CheckNamesAsync(StartRequest start, CancellationToken token)
+    {
+        if (start.DefinitionVersionId is not { } version || await WrittenNamesAsync(version, token) is not { IsEmpty: false } names)
+            return;
+
+        var clusters = await services.GetRequiredService<ClusterRegistry>().ListAsync(token);
+        var faults = names.Faults(clusters, new RunInput(start.Input).Cluster);
+        Refuse(start.DefinitionId, [.. faults.Select(fault => new ConfigurationFault("", $"{fault} Correct the name."))]);
+    }
+
+    private async Task<WrittenNames?> WrittenNamesAsync(string version, CancellationToken token)
+    {
+        var definitions = services.GetRequiredService<IWorkflowDefinitions>();
+        var changes = definitions.Changes;
+        if (_written.TryGetValue(version, out var known) && known.Changes == changes)
+            return known.Names;
+        if (await definitions.FindByVersionIdAsync(version, token) is not { } workflow)
+            return null;
+
+        var names = new WrittenNames(workflow.Document);
+        if (workflow.IsPublished)
+            _written[version] = (changes, names);
+        return names;
     }
 
     /// <summary>Refuses clusters that this host cannot work on, or whose records are old. A workflow may create the unknown ones.</summary>

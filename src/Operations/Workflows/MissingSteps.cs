@@ -1,4 +1,5 @@
 using Masterplan.Activities.Cloud.Provisioning;
+using Masterplan.Activities.Clusters.Bootstrap;
 using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Nodes.Settings;
 using Masterplan.Activities.Safeguards.Prerequisites;
@@ -16,14 +17,26 @@ internal sealed class MissingSteps(WorkflowDrawing drawing)
     /// <summary>A child workflow may meet any need.</summary>
     private HashSet<DrawnStep> StepsAfterCalls => field ??= StepsAfter(step => step.Node.ContainsKey("workflowDefinitionId"));
 
-    public static IEnumerable<string> Warnings(WorkflowDrawing drawing)
+    public static IEnumerable<(JsonObject Step, string Reason)> Faults(WorkflowDrawing drawing)
     {
         // The parent of a phase may meet any need.
         var isPhase = RunbookChecks.TextsOf(drawing.Document["inputs"], "name").Contains("Run");
         return isPhase ? [] : new MissingSteps(drawing).Find();
     }
 
-    private IEnumerable<string> Find()
+    /// <summary>The spec may already have the node, so this is no fault.</summary>
+    public static IEnumerable<string> Warnings(WorkflowDrawing drawing)
+    {
+        var steps = new MissingSteps(drawing);
+        return
+            from step in drawing.Steps
+            where ClusterSteps.TypeOf(step.Node) == typeof(LaunchCoreOsNode)
+            where DefinitionNodes.Literal(step.Node["node"]) is { Length: > 0 }
+            where !steps.Follows(step, typeof(PlanCluster)) && !steps.StepsAfterCalls.Contains(step)
+            select $"The step '{step.Name}' launches only a node that the spec has. For a new one, put 'Plan cluster' before it.";
+    }
+
+    private IEnumerable<(JsonObject Step, string Reason)> Find()
     {
         foreach (var step in drawing.Steps)
         {
@@ -34,7 +47,7 @@ internal sealed class MissingSteps(WorkflowDrawing drawing)
             {
                 var requirement = Prerequisites.Required[need];
                 if (!Follows(step, requirement.Provider!) && !StepsAfterCalls.Contains(step))
-                    yield return $"The step '{step.Name}' needs {requirement.What}. {requirement.Advice}";
+                    yield return (step.Node, $"The step '{step.Name}' needs {requirement.What}. {requirement.Advice}");
             }
         }
     }

@@ -110,7 +110,7 @@ public sealed class BulkDispatchWorkflows : Activity
     private async ValueTask DispatchNextAsync(ActivityExecutionContext context, BulkProgress progress, List<object?> items, bool waits)
     {
         var dispatcher = context.GetRequiredService<ChildDispatcher>();
-        var definition = items.Count == 0 ? null : await dispatcher.PublishedAsync(WorkflowDefinitionId.Get(context));
+        var definition = items.Count == 0 ? null : await dispatcher.CalledAsync(context, WorkflowDefinitionId.Get(context), waits);
         var frame = definition is null ? null : (await dispatcher.GraphAsync(definition.Id)).Workflow.Frame;
         progress.IsInBatches = frame is IFrame { RunsInBatches: true };
         var bound = waits && context.Get(MaxConcurrency) is > 0 and var max ? max : int.MaxValue;

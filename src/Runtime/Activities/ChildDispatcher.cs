@@ -12,6 +12,17 @@ internal class ChildDispatcher(RuntimeStore store, WorkflowGraphs graphs, Runtim
     public virtual Task<DefinitionRow> PublishedAsync(string definitionId) =>
         graphs.RowAsync(definitionId, versionId: null, CancellationToken.None);
 
+    /// <summary>A child for which nobody waits is a run of its own, and gets the published version.</summary>
+    public virtual async Task<DefinitionRow> CalledAsync(ActivityExecutionContext caller, string definitionId, bool waits)
+    {
+        if (!waits)
+            return await PublishedAsync(definitionId);
+
+        await using var context = store.Read();
+        var replaced = VersionPins.Replaced(context, caller.WorkflowExecutionContext.Instance.RootInstanceId);
+        return await replaced.FirstOrDefaultAsync(row => row.DefinitionId == definitionId) ?? await PublishedAsync(definitionId);
+    }
+
     public virtual Task<WorkflowGraph> GraphAsync(string versionId) => graphs.GetAsync(versionId);
 
     /// <summary>Throws <see cref="AlreadyRunningException"/> if the activation strategy does not allow the run.</summary>

@@ -19,7 +19,7 @@ public abstract class WorkflowDispatch : Activity
     {
         var waits = context.Get(WaitForCompletion) || context.IsInCleanUp;
         var dispatcher = context.GetRequiredService<ChildDispatcher>();
-        var definition = await dispatcher.PublishedAsync(WorkflowDefinitionId.Get(context));
+        var definition = await dispatcher.CalledAsync(context, WorkflowDefinitionId.Get(context), waits);
         var childId = await dispatcher.DispatchAsync(context, definition, context.Get(CorrelationId), context.Get(Input), waits);
         context.JournalData["childInstanceId"] = childId;
         if (waits)

@@ -47,6 +47,8 @@ internal static class DefinitionDocuments
     /// <summary>Ignores members that identify the version.</summary>
     public static bool HasSameContent(JsonObject one, JsonObject other) => JsonNode.DeepEquals(Content(one), Content(other));
 
+    public static string DigestOf(JsonObject document) => InstanceFactory.Hash(Content(document).ToJsonString());
+
     public static int Put(WriteSession session, DefinitionRow row) => session.Execute(
         """
         INSERT INTO Definitions (Id, DefinitionId, Name, Description, Version, IsLatest, IsPublished, CreatedAt, Json,

@@ -211,6 +211,9 @@ public sealed class DefinitionInUseException(string definitionId, int version, s
     : RuntimeException($"Version {version} of '{definitionId}' was not "
         + $"deleted: '{userDefinitionId}' uses it as an activity. Change and publish that definition first.");
 
+public sealed class DraftChangedException(string definitionId, int version)
+    : RuntimeException($"Somebody else has changed '{definitionId}' meanwhile, in version {version}. Nothing was saved.");
+
 public sealed class WorkflowIsCalledException(string callers)
     : RuntimeException($"{callers} Nothing was changed. Change the callers first, or add ?force=true to the request.");
 

@@ -20,6 +20,18 @@ public interface IWorkflowDefinitions
     /// <summary>Overwrites the draft, or creates one. Drafts may have faults, but must be valid JSON.</summary>
     Task<WorkflowDefinition> SaveAsync(JsonObject document, CancellationToken cancellationToken = default);
 
+    /// <summary>
+    /// The same for an editor. Throws <see cref="DraftChangedException"/> unless the latest version has this
+    /// <see cref="WorkflowDefinition.Revision"/>. The content of a published version gets no draft.
+    /// </summary>
+    Task<WorkflowDefinition> SaveEditAsync(JsonObject document, string revision);
+
+    /// <summary>Creates a draft. An earlier one stays in the history.</summary>
+    Task<WorkflowDefinition> SaveAsNewAsync(JsonObject document);
+
+    /// <summary>The versions that a run calls, as far as newer ones have replaced them.</summary>
+    Task<IReadOnlyList<WorkflowDefinition>> PinnedAsync(string run, CancellationToken cancellationToken = default);
+
     /// <summary>With the option <c>autoUpdateConsumingWorkflows</c>, also updates the definitions that embed this one.</summary>
     Task<WorkflowDefinition> PublishAsync(string definitionId, CancellationToken cancellationToken = default);
 
@@ -55,7 +67,7 @@ public interface IWorkflowDefinitions
     /// <summary>Empty if the definition can run.</summary>
     IReadOnlyList<DefinitionFault> Validate(string json);
 
-    /// <summary>What is probably a mistake, but does not prevent publishing: unreachable steps and unknown inputs.</summary>
+    /// <summary>What is probably a mistake, but does not prevent publishing, such as an unknown input.</summary>
     IReadOnlyList<string> Warnings(JsonObject document);
 
     /// <summary>What the workflow does with the verdicts of its steps. Empty if it cannot run.</summary>
@@ -96,6 +108,9 @@ public sealed record WorkflowDefinition : DefinitionSummary
         Document = (JsonObject)JsonNode.Parse(row.Json)!;
         IsReadonly = References.IsTrue(Document["isReadonly"]);
     }
+
+    /// <summary>Changes with the content, but not when the version is published.</summary>
+    public string Revision => DefinitionDocuments.DigestOf(Document);
 
     /// <summary>The whole JSON, including unknown members.</summary>
     public required JsonObject Document { get; init; }

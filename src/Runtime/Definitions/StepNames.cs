@@ -9,6 +9,12 @@ public static class StepNames
     public static string Of(JsonObject step, IActivityRegistry? registry = null) =>
         DrawnStep.GivenNameOf(step) ?? registry?.Find($"{step["type"]}")?.DisplayName ?? $"{step["id"]}";
 
+    public static DefinitionFault FaultOf(JsonObject step, string reason, IActivityRegistry registry)
+    {
+        var path = ActivityPath.Of(step);
+        return new(path, reason) { Step = FindStep(path, step.Root.AsObject(), registry) };
+    }
+
     /// <summary>Adds to each fault the innermost step at its path.</summary>
     internal static List<DefinitionFault> Locate(IEnumerable<DefinitionFault> faults, JsonObject document, IActivityRegistry registry) =>
         [.. faults.Select(fault => fault with { Step = FindStep(fault.Path, document, registry) })];

@@ -3,19 +3,20 @@ using Masterplan.Runtime.Authoring.Verdicts;
 
 namespace Masterplan.Runtime.Definitions;
 
-/// <summary>Unreachable steps are allowed, but rarely intended.</summary>
+/// <summary>A stored version with such steps still runs.</summary>
 public static class UnreachableSteps
 {
     public static IReadOnlyList<string> Find(JsonObject definition) => [.. In(definition).Select(step => step.Name)];
 
-    internal static IEnumerable<string> Warnings(JsonObject definition, IActivityRegistry registry)
+    public static IEnumerable<(JsonObject Step, string Reason)> Faults(JsonObject definition, IActivityRegistry registry)
     {
         foreach (var step in In(definition))
         {
-            var warning = $"No run can reach the step '{step.Name}': no line leads to it from the start.";
-            yield return registry.Find(step.Type)?.Kind == ActivityKind.Trigger && step.Previous.Count == 0
-                ? $"{warning} To let it start the workflow, switch on 'Trigger workflow' in its tab 'Common'."
-                : warning;
+            var isIdleTrigger = registry.Find(step.Type)?.Kind == ActivityKind.Trigger && step.Previous.Count == 0;
+            var remedy = isIdleTrigger
+                ? "To let it start the workflow, switch on 'Trigger workflow' in its tab 'Common'."
+                : "Connect it, or delete it.";
+            yield return (step.Node, $"No run can reach the step '{step.Name}': no line leads to it from the start. {remedy}");
         }
     }
 

@@ -27,6 +27,9 @@ internal sealed class PreviewDispatcher(
         return new() { Id = Unstored + definitionId, DefinitionId = definitionId, Json = "" };
     }
 
+    public override Task<DefinitionRow> CalledAsync(ActivityExecutionContext caller, string definitionId, bool waits) =>
+        PublishedAsync(definitionId);
+
     public override async Task<WorkflowGraph> GraphAsync(string versionId)
     {
         if (!versionId.StartsWith(Unstored, StringComparison.Ordinal))

@@ -32,7 +32,6 @@ internal sealed partial class WorkflowDefinitions
 
     private async Task StoreBesideAsync(JsonObject document, CancellationToken cancellationToken)
     {
-        reader.Read(document);
         var versions = await RowsAsync(IdOf(document), cancellationToken);
         if (!versions.Exists(row => Has(row, document)))
             await PutAsync([], DefinitionDocuments.With(await NewAsync(versions, document), versions.Count == 0, isPublished: false));

@@ -39,14 +39,32 @@ internal sealed partial class WorkflowDefinitions(
         return await PublishAsync(versions, await DraftAsync(versions, document), cancellationToken);
     });
 
-    public Task<WorkflowDefinition> SaveAsync(JsonObject document, CancellationToken cancellationToken = default) => ChangeAsync(async () =>
-    {
-        if (DefinitionSizes.OfTexts(document) is { Count: > 0 } faults)
-            throw new DefinitionException("?", faults);
+    public Task<WorkflowDefinition> SaveAsync(JsonObject document, CancellationToken cancellationToken = default) =>
+        SaveAsync(document, async versions => await PutAsync(versions, await DraftAsync(versions, document)));
 
-        var versions = await RowsAsync(IdOf(document), cancellationToken);
+    public Task<WorkflowDefinition> SaveEditAsync(JsonObject document, string revision) => SaveAsync(document, async versions =>
+    {
+        var latest = LatestOf(versions);
+
+        // An editor repeats a save whose answer it has missed.
+        if (latest is not null && DefinitionDocuments.HasSameContent(latest.Document, document))
+            return latest;
+        if (latest is not null && latest.Revision != revision)
+            throw new DraftChangedException(latest.DefinitionId, latest.Version);
+
         return await PutAsync(versions, await DraftAsync(versions, document));
     });
+
+    public Task<WorkflowDefinition> SaveAsNewAsync(JsonObject document) => SaveAsync(document, async versions =>
+        LatestOf(versions) is { IsPublished: false } draft && DefinitionDocuments.HasSameContent(draft.Document, document)
+            ? draft
+            : await PutAsync(versions, await NewAsync(versions, document)));
+
+    public async Task<IReadOnlyList<WorkflowDefinition>> PinnedAsync(string run, CancellationToken cancellationToken = default)
+    {
+        await using var context = store.Read();
+        return (await VersionPins.Replaced(context, run).ToListAsync(cancellationToken)).ConvertAll(DefinitionDocuments.Map);
+    }
 
     public Task<WorkflowDefinition> PublishAsync(
         string definitionId, CancellationToken cancellationToken = default) => ChangeAsync(async () =>
@@ -140,7 +158,6 @@ internal sealed partial class WorkflowDefinitions(
 
     public IReadOnlyList<string> Warnings(JsonObject document) =>
     [
-        .. UnreachableSteps.Warnings(document, reader.Registry),
         .. IdleTriggers.Warnings(reader.TryRead(document).Graph, time.GetUtcNow()),
         .. reader.IgnoredInputs(document).Select(input => input.ToString()),
         .. ScriptMembers.Warnings(new(document)),
@@ -164,6 +181,18 @@ internal sealed partial class WorkflowDefinitions(
     private static string IdOf(JsonObject document) => References.Text(document["definitionId"]) is { Length: > 0 } id
         ? id
         : throw new DefinitionException("?", [new DefinitionFault("definitionId", "The definition has no definitionId.")]);
+
+    private static WorkflowDefinition? LatestOf(List<DefinitionRow> versions) =>
+        versions.Find(row => row.IsLatest) is { } latest ? DefinitionDocuments.Map(latest) : null;
+
+    private Task<WorkflowDefinition> SaveAsync(JsonObject document, Func<List<DefinitionRow>, Task<WorkflowDefinition>> put) =>
+        ChangeAsync(async () =>
+        {
+            if (DefinitionSizes.OfTexts(document) is { Count: > 0 } faults)
+                throw new DefinitionException("?", faults);
+
+            return await put(await RowsAsync(IdOf(document), CancellationToken.None));
+        });
 
     private List<DefinitionFault> PublishingFaults(JsonObject document)
     {

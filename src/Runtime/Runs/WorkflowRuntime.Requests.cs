@@ -19,7 +19,8 @@ internal sealed partial class WorkflowRuntime
         var suspended = (await UnfinishedTreeAsync(instanceId, cancellationToken)).FindAll(run => run.IncidentCount > 0);
         await using var context = store.Read();
         var newer = await NewerVersions.OfAsync(context, suspended.ConvertAll(run => run.Id), cancellationToken);
-        if (newer.Count == 0)
+        var root = suspended.FirstOrDefault()?.RootInstanceId ?? "";
+        if (newer.Count == 0 && !await VersionPins.Replaced(context, root).AnyAsync(cancellationToken))
             throw new RunStateException(
                 instanceId, $"No failed step of run '{instanceId}' has a newer version of its workflow. Publish the correction first.");
 
@@ -30,6 +31,7 @@ internal sealed partial class WorkflowRuntime
                 throw new RunStateException(instanceId, refusal);
         }
 
+        await store.WriteAsync(session => VersionPins.MoveToLatest(session, root));
         var payloads = newer.ToDictionary(pair => pair.Key, pair => RuntimeJson.Serialize(pair.Value.Id));
         await ResolveAsync(WorkItemKind.Retry, instanceId, incidentId: null, payloads, cancellationToken);
     }

@@ -41,6 +41,7 @@ internal static class CheckpointStatements
     public static List<SqlStatement> Of(NewInstance instance)
     {
         var row = instance.Row;
+        SqlStatement[] pins = row.RootInstanceId == row.Id ? [VersionPins.Pin(row)] : [];
         return
         [
             new(
@@ -49,6 +50,7 @@ internal static class CheckpointStatements
                 row.CorrelationId, row.Name, row.ParentInstanceId, row.ParentActivityInstanceId, row.RootInstanceId, row.ChildIndex,
                 row.IdempotencyKey, row.TriggerActivityId, row.WorkSequence, row.CreatedAt),
             .. instance.Parts.Select(part => new SqlStatement(Sql.InsertPart, row.Id, part.Key, part.Value)),
+            .. pins,
         ];
     }
 

@@ -15,6 +15,7 @@ internal static class AccessEndpoints
     {
         var admins = api.MapGroup("").Demand(AccessRole.Admin);
         admins.MapUsers();
+        api.MapOwnPassword();
         admins.MapKeys();
         admins.MapGet("/audit", ReadAuditAsync).Answers<IReadOnlyList<AuditEntry>>("Who did what to which cluster, newest first.", 400);
         admins.MapGet("/audit/check", (HttpContext context, CancellationToken token) =>
@@ -24,8 +25,11 @@ internal static class AccessEndpoints
 
     private static async Task<IResult> ReadAuditAsync(
         HttpRequest request, NamedAudit log, [Description("Only the entries of this cluster.")] string? cluster,
+        [Description("Only those of this user or API key.")] string? who,
+        [Description($"Only those since this time, as in {PastTime.Examples}.")] string? since,
+        [Description("Only those until this time.")] string? until,
         [Description("How many of the newest to leave out.")] string? skip,
         [Description("How many at most, 1 to 1000; 100 if unset.")] string? take) =>
-        Results.Ok(await log.ReadAsync(request.Text("cluster"), request.Number("skip") ?? 0,
+        Results.Ok(await log.ReadAsync(log.FilterOf(request), request.Number("skip") ?? 0,
             Math.Clamp(request.Number("take") ?? UsualPage, 1, LargestPage), request.HttpContext.RequestAborted));
 }

@@ -9,8 +9,8 @@ namespace Masterplan.Server.Api;
 
 internal static class ApprovalEndpoints
 {
-    public const string Approve = "Approve a plan";
-    public const string Reject = "Reject a plan";
+    public const string Approve = AuditEntry.Approval;
+    public const string Reject = AuditEntry.Rejection;
 
     public static void MapApprovals(this IEndpointRouteBuilder api)
     {

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Access;
 using Masterplan.Server.Elsa.Definitions.Shipped;
 
@@ -6,11 +7,23 @@ namespace Masterplan.Server.Api;
 /// <summary>Reads the audit log with the names of users' workflows. Their ids are random, and many lines have only those.</summary>
 internal sealed class NamedAudit(AuditLog log, WorkflowNames names, ShippedWorkflows shipped)
 {
-    public async Task<IReadOnlyList<AuditEntry>> ReadAsync(string? cluster, int skip, int take, CancellationToken cancellationToken)
+    /// <summary>The page and the API take the same parameters.</summary>
+    public AuditFilter FilterOf(HttpRequest request)
+    {
+        return new(TextOf("cluster"), TextOf("who"), TimeOf("since"), TimeOf("until"));
+
+        string? TextOf(string name) => request.Query[name].ToString().Trim() is { Length: > 0 } text ? text : null;
+
+        DateTimeOffset? TimeOf(string name) => TextOf(name) is not { } text
+            ? null
+            : PastTime.Parse(text, log.Now) ?? throw new ConfigurationException("The filter", name, $"Write it as {PastTime.Examples}.");
+    }
+
+    public async Task<IReadOnlyList<AuditEntry>> ReadAsync(AuditFilter filter, int skip, int take, CancellationToken cancellationToken)
     {
         var own = (await names.AllAsync(cancellationToken))
             .Where(workflow => !shipped.Has(workflow.Key) && workflow.Value.Name != workflow.Key)
             .ToDictionary(workflow => workflow.Key, workflow => workflow.Value.Name, StringComparer.Ordinal);
-        return [.. (await log.ReadAsync(cluster, skip, take, cancellationToken)).Select(entry => entry.WithNames(own))];
+        return [.. (await log.SearchAsync(filter, skip, take, cancellationToken)).Select(entry => entry.WithNames(own))];
     }
 }

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Clusters.Certificates;
+using Masterplan.Server.SignIn;
 
 namespace Masterplan.Server.Api;
 
@@ -10,6 +11,8 @@ internal static class UserEndpoints
     public const string Add = HeldCredentials.AddUser;
     public const string Remove = "Remove a user";
     public const string Limit = "Limit a user";
+    public const string SetRole = "Change a user's role";
+    public const string ChangeOwnPassword = "Change one's own password";
     public const string SetPassword = HeldCredentials.SetPassword;
 
     public static void MapUsers(this IEndpointRouteBuilder admins)
@@ -22,6 +25,8 @@ internal static class UserEndpoints
         admins.MapPost("/users/{name}/password", async (string name, PasswordRequest request, Accounts accounts) =>
             DoneOrUnknown(await accounts.SetPasswordAsync(name, request.Password), "user", name))
             .Audited(SetPassword).Does("Sets a user's password. Their sessions end.", 400, 404);
+        admins.MapPost("/users/{name}/role", SetRoleAsync).Audited(SetRole)
+            .Does("Changes a user's role at once, and revokes their API keys that have a higher one.", 400, 404);
         admins.MapPost("/users/{name}/clusters", LimitAsync).Audited(Limit)
             .Does("Limits an operator to clusters, or lifts the limit.", 400, 404);
         admins.MapDelete("/users/{name}", RemoveAsync).Audited(Remove).Does("Removes a user. Their sessions and API keys end.", 400, 404);
@@ -29,6 +34,48 @@ internal static class UserEndpoints
             .Answers<IReadOnlyList<LimitedGroup>>("The identity provider's groups of operators that are limited to clusters.");
         admins.MapPost("/groups/clusters", LimitGroupAsync).Audited("Limit a group")
             .Does("Limits the operators of a group to clusters, or lifts the limit.", 400);
+    }
+
+    public static void MapOwnPassword(this IEndpointRouteBuilder api) =>
+        api.MapPost("/users/{name}/own-password", ChangeOwnPasswordAsync).Audited(ChangeOwnPassword, AccessRole.Viewer)
+            .Does("Changes a password for whoever knows the current one. That user's sessions end.", 400);
+
+    /// <summary>A wrong password counts as a failed login.</summary>
+    public static async Task<IResult> ChangeOwnPasswordAsync(string name, OwnPasswordRequest request, HttpContext context)
+    {
+        var services = context.RequestServices;
+        var subject = $"The password of '{name}'";
+        try
+        {
+            if (await services.GetRequiredService<Logins>().TryAsync(name, request.CurrentPassword ?? "", context) is null)
+                throw new ConfigurationException(subject, "currentPassword", "The current password is wrong.");
+        }
+        catch (TooManyLoginsException tooMany)
+        {
+            throw new ConfigurationException(subject, "currentPassword", tooMany.Message);
+        }
+
+        await services.GetRequiredService<Accounts>().SetPasswordAsync(name, request.Password);
+        return Results.NoContent();
+    }
+
+    public static async Task<IResult> SetRoleAsync(string name, RoleRequest request, HttpContext context)
+    {
+        var accounts = context.RequestServices.GetRequiredService<Accounts>();
+        var role = request.Role ?? throw new ConfigurationException($"The user '{name}'", "role", "Name viewer, operator or admin.");
+        if (role != AccessRole.Admin)
+            KeepLastAdmin(name, context);
+        if (!await accounts.SetRoleAsync(name, role))
+            return DoneOrUnknown(isDone: false, "user", name);
+
+        AuditTrail.Describe($"{SetRole}: {name} to {role}");
+        foreach (var key in (await KeyEndpoints.OfPersonAsync(name, context.RequestServices)).Where(key => key.Role > role))
+        {
+            await accounts.RemoveKeyAsync(key.Name);
+            AuditTrail.Describe($"revoked their key {key.Name}");
+        }
+
+        return Results.NoContent();
     }
 
     public static List<UserLine> List(Accounts accounts)
@@ -72,6 +119,7 @@ internal static class UserEndpoints
         if (accounts.Find(name) is null && keys.Count == 0)
             return DoneOrUnknown(isDone: false, "user", name);
 
+        KeepLastAdmin(name, context);
         var subject = $"The removal of '{name}'";
         var theirKeys = $"Their keys are: {string.Join(", ", keys.DefaultIfEmpty("none"))}.";
         if (keepKeys?.Except(keys, StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } unknown)
@@ -102,6 +150,14 @@ internal static class UserEndpoints
 
     public static IResult DoneOrUnknown(bool isDone, string kind, string name) => isDone ? Results.NoContent()
         : Problems.Of(StatusCodes.Status404NotFound, $"There is no {kind} '{name}'. `masterplan {kind}s` lists them.");
+
+    /// <summary>An identity provider can name admins who have not signed in yet.</summary>
+    private static void KeepLastAdmin(string name, HttpContext context)
+    {
+        var hasOthers = context.RequestServices.GetService<IdentityProvider>()?.Groups.Contains(AccessRole.Admin) == true;
+        if (!hasOthers && context.RequestServices.GetRequiredService<Accounts>().IsLastAdmin(name))
+            throw new ConfigurationException($"The user '{name}'", "name", "This is the last admin. Add another one first.");
+    }
 
     private static async Task<IResult> LimitGroupAsync(GroupLimitRequest request, Accounts accounts, HttpContext context)
     {
@@ -144,6 +200,13 @@ internal sealed record UserRequest(
     [property: Description("Limits an operator to these clusters.")] IReadOnlyList<string>? Clusters = null);
 
 internal sealed record PasswordRequest(string Password);
+
+internal sealed record OwnPasswordRequest(string? CurrentPassword, string Password)
+{
+    public override string ToString() => "a password";
+}
+
+internal sealed record RoleRequest(AccessRole? Role);
 
 internal sealed record LimitRequest([property: Description("The clusters; all, if unset.")] IReadOnlyList<string>? Clusters);
 

@@ -36,7 +36,7 @@ internal static class WebRoutes
     public static IServiceCollection AddWeb(this IServiceCollection services, HostSetup setup)
     {
         services.AddRouting().AddAccess();
-        services.AddSingleton<DefinitionModel>().AddSingleton<FirstExecution>();
+        services.AddSingleton<DefinitionModel>().AddSingleton<VersionChecks>().AddSingleton<FirstExecution>();
         services.AddSingleton<StableForm>().AddSingleton<SyncMarks>().AddSingleton<WorkflowSync>().AddSingleton<CalledWorkflows>();
         services.AddSingleton<SavedWorkflows>().AddSingleton<IHostRecords, HostRecords>();
         services.AddSingleton<HttpRoutes>().AddSingleton<RunAnswers>().AddSingleton<WaitingRuns>().AddSingleton<WorkflowRequests>()
@@ -98,6 +98,7 @@ internal static class WebRoutes
         {
             app.UseForwardedHeaders(TrustedProxies.Read());
             app.UseSecurityHeaders();
+            app.UseRefusalPages();
             app.UseManualFiles();
             app.UseStaticFiles(new StaticFileOptions
             {
@@ -135,6 +136,7 @@ internal static class WebRoutes
         app.MapHealth();
         app.MapMeasures();
         app.MapLogin();
+        app.MapAccountPage();
         app.MapPages();
         app.MapManual();
         app.MapStudio();

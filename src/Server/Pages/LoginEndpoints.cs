@@ -11,14 +11,18 @@ internal static class LoginEndpoints
 
     public static void MapLogin(this IEndpointRouteBuilder app)
     {
-        app.MapGet("/login", (HttpContext context) => Form(context, Target(context.Request.Query[ReturnUrl]), fault: null))
-            .AllowAnonymous();
+        app.MapGet("/login", Show).AllowAnonymous();
         app.MapPost("/login", LoginAsync).AllowAnonymous().DisableAntiforgery().WithMetadata(Principals.SmallBody);
         app.MapGet("/login/sign-in", (Delegate)SignInAsync).AllowAnonymous();
-        app.MapPost("/logout", async (HttpContext context, Accounts accounts, TimeProvider clock) =>
+        app.MapPost("/logout", async (HttpContext context, Accounts accounts, AuditLog audit) =>
         {
             if (context.User.Session() is { } session)
-                await accounts.EndSessionAsync(session, clock.GetUtcNow());
+            {
+                await accounts.EndSessionAsync(session, audit.Now);
+                var (who, from) = (context.User.Identity!.Name!, AuditLog.AddressOf(context));
+                await audit.AddAsync(new() { At = audit.Now, Who = who, What = "Log out", From = from, Outcome = "done" });
+            }
+
             await context.SignOutAsync(AccessSchemes.Cookie);
             return Results.Redirect("/login");
         }).AllowAnonymous();
@@ -27,6 +31,13 @@ internal static class LoginEndpoints
     /// <summary>Has the form of <see cref="RefusalPage"/>.</summary>
     public static IResult Refusal(HttpContext context, string? target, string reason, int status) =>
         Form(context, Target(target), reason, status);
+
+    private static IResult Show(HttpRequest request)
+    {
+        const string Undone = "Your sign-in had ended, so nothing was done. Log in, and repeat it.";
+        var notice = request.Query.ContainsKey(AccessSchemes.Undone) ? Undone : null;
+        return Form(request.HttpContext, Target(request.Query[ReturnUrl]), notice);
+    }
 
     private static async Task<IResult> SignInAsync(HttpContext context)
     {

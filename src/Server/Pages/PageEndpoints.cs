@@ -101,15 +101,27 @@ internal static class PageEndpoints
             return null;
 
         var number = Math.Clamp(page, 0, int.MaxValue / AuditView.PageSize);
-        var only = context.Request.Text("cluster");
         var log = context.Service<NamedAudit>();
-        var entries = await log.ReadAsync(only, number * AuditView.PageSize, AuditView.PageSize + 1, cancellationToken);
-        var view = new AuditView([.. entries.Take(AuditView.PageSize)], only, number, HasOlder: entries.Count > AuditView.PageSize);
+        AuditFilter filter;
+        try
+        {
+            filter = log.FilterOf(context.Request);
+        }
+        catch (ConfigurationException refused)
+        {
+            var empty = new AuditView([], Page: 0, HasOlder: false) { Fault = refused.Message };
+            return View.Of<AuditPage>(empty) with { Status = StatusCodes.Status400BadRequest };
+        }
+
+        var entries = await log.ReadAsync(filter, number * AuditView.PageSize, AuditView.PageSize + 1, cancellationToken);
+        var view = new AuditView([.. entries.Take(AuditView.PageSize)], number, HasOlder: entries.Count > AuditView.PageSize);
         return View.Of<AuditPage>(view);
     }
 }
 
-internal sealed record AuditView(IReadOnlyList<AuditEntry> Entries, string? Cluster, int Page, bool HasOlder)
+internal sealed record AuditView(IReadOnlyList<AuditEntry> Entries, int Page, bool HasOlder)
 {
     public const int PageSize = 100;
+
+    public string? Fault { get; init; }
 }

@@ -23,6 +23,9 @@ internal static class AccessSchemes
     /// <summary>The policy that also admits keys for one workflow. Its route must check the workflow.</summary>
     public const string AnyCaller = "AnyCaller";
 
+    /// <summary>This parameter tells the login page that a form was refused.</summary>
+    public const string Undone = "undone";
+
     private const string Any = "Any";
     private const string Key = "ApiKey";
     private const string Socket = "Socket";
@@ -120,10 +123,16 @@ internal static class AccessSchemes
     {
         if (status == StatusCodes.Status403Forbidden || IsOfProgram(context.Request))
             context.Response.StatusCode = status;
+        else if (HttpMethods.IsPost(context.Request.Method))
+            context.Response.Redirect($"/login{QueryString.Create("ReturnUrl", PageOfForm(context.Request))}&{Undone}=true");
         else
             context.Response.Redirect(context.RedirectUri);
         return Task.CompletedTask;
     }
+
+    /// <summary>A login cannot repeat a form, so it returns to the page that has the form.</summary>
+    private static string PageOfForm(HttpRequest request) =>
+        request.GetTypedHeaders().Referer is { IsAbsoluteUri: true } page && page.Authority == request.Host.Value ? page.PathAndQuery : "/";
 
     private sealed record PlanRoute;
 }

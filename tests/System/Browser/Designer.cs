@@ -313,9 +313,18 @@ internal sealed class Designer(Window window)
     public async Task PublishAsync(int status = 200)
     {
         var answer = await Page.RunAndWaitForResponseAsync(
-            () => Page.Locator(".mud-toolbar button.mud-primary-text").First.ClickAsync(),
-            response => response.Url.EndsWith("/workflow-definitions", StringComparison.Ordinal) && response.Request.Method == "POST" && (response.Request.PostData ?? "").Contains("\"publish\":true", StringComparison.Ordinal));
+            () => Page.Locator(".mud-toolbar button.mud-primary-text").First.ClickAsync(), IsOfPublishing);
         answer.Status.ShouldBe(status, await answer.TextAsync());
+    }
+
+    /// <summary>Returns the text of the question.</summary>
+    public async Task<string> PublishInSpiteOfWarningsAsync()
+    {
+        await PublishAsync(status: 400);
+        var text = await Page.InnerTextAsync("dialog.box");
+        var answer = await Page.RunAndWaitForResponseAsync(() => Page.ClickAsync("dialog.box :text('Publish anyway')"), IsOfPublishing);
+        answer.Status.ShouldBe(200, await answer.TextAsync());
+        return text;
     }
 
     /// <summary>Has the browser download the definition, and answers with what is in the file.</summary>
@@ -327,6 +336,9 @@ internal sealed class Designer(Window window)
         await using var file = await download.CreateReadStreamAsync();
         return (JsonObject)(await JsonNode.ParseAsync(file))!;
     }
+
+    private static bool IsOfPublishing(IResponse response) =>
+        response.Request is { Method: "POST", PostData: { } body } && body.Contains("\"publish\":true", StringComparison.Ordinal);
 
     private static DrawnNode Drawn(JsonNode activity)
     {

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Operations.Access;
+using Masterplan.Operations.Plans;
 using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Server.Elsa.Definitions;
@@ -47,7 +48,7 @@ public sealed class RunbookTests(Chromium chromium) : BrowserTests
         DefinitionNodes.IsTrigger(Step(published["root"], cron)).ShouldBeTrue();
         var body = Step(published["root"], loop)["body"];
         DefinitionNodes.Literal(Step(body, command)["command"]).ShouldBe("df -h");
-        Server.Services.GetRequiredService<DefinitionModel>().Warnings(published).ShouldBeEmpty();
+        Server.Services.GetRequiredService<VersionChecks>().Warnings(published).ShouldBeEmpty();
         window.Errors.ShouldBeEmpty();
     }
 

@@ -2,6 +2,7 @@ using System.Net;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Host.Tests.Operations.Runs.Webhooks;
 using Masterplan.Operations.Access;
+using Masterplan.Operations.Plans;
 using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
@@ -57,7 +58,7 @@ public sealed partial class TaskTests
         await designer.PublishAsync();
 
         var published = (await Definitions.FindAsync(id, VersionOptions.Published, Token))!.Document;
-        Server.Services.GetRequiredService<DefinitionModel>().Warnings(published).ShouldBeEmpty();
+        Server.Services.GetRequiredService<VersionChecks>().Warnings(published).ShouldBeEmpty();
         DefinitionNodes.All(published["root"]).Count(DefinitionNodes.IsTrigger).ShouldBe(2);
         foreach (var (cron, workers) in triggers)
         {

@@ -121,6 +121,10 @@ internal sealed partial class ClusterSecrets(ISecretStore store, CertificateFact
     public IReadOnlyList<string> OwnNames(string cluster) =>
         [.. store.List(NameOf(cluster, Own)).Select(name => name[NameOf(cluster, Own).Length..]).Order(StringComparer.Ordinal)];
 
+    /// <summary>All clusters that have a secret. Some of them may not exist yet.</summary>
+    public IEnumerable<string> ClusterNames() =>
+        store.List("clusters/").Select(name => name.Split('/')[1]).Distinct().Order(StringComparer.Ordinal);
+
     internal string? FindOwn(string cluster, string name) => Find<string>(cluster, Own + name);
 
     /// <summary>The cluster may not exist yet, because its first bootstrap may need the secret.</summary>

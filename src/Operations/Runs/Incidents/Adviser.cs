@@ -74,7 +74,8 @@ internal sealed partial class Adviser(Incident incident, string? cluster, string
         Cause.NotApproved => NotApproved(),
         Cause.UpgradeRejected => new(RollBack("To take the upgrade back,"), new Note("A retry asks for the approval again.")),
         Cause.HookFails => HookFails(),
-        Cause.ChildFails => Say($"Remove the cause that the message names. {new Hint("runs", "show", run)} has the steps of the child."),
+        Cause.ChildFails => Say($"Remove the cause that the message names. {new Hint("runs", "show", run)} has the steps of the child. "
+            + "If you correct its workflow, retry with --latest."),
         Cause.StepFails => StepFails(),
         Cause.OnPurpose => new(new Note("The workflow stops here on purpose. Remove the cause that its message names."), CancelRun),
         Cause.MissingStep => MissingStep(),

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Routing.Patterns;
 namespace Masterplan.Runtime.Activities.Http;
 
 [Activity(
-    "Elsa", "HTTP", "Start the workflow with an HTTP request, or wait for one.", DisplayName = "HTTP Endpoint",
+    "Elsa", "HTTP", "Start the workflow with an HTTP request, such as a webhook, or wait for one.", DisplayName = "HTTP Endpoint",
     Kind = ActivityKind.Trigger)]
 public sealed class HttpEndpoint : Activity<object?>, ITrigger, IOffersOutcomes
 {

@@ -74,7 +74,8 @@ public abstract class ScheduledTrigger : Activity, ITrigger, IReadsDefinition
 }
 
 [Activity(
-    "Elsa", "Scheduling", "Start the workflow at the times of a cron expression, or wait for the next time.", Kind = ActivityKind.Trigger)]
+    "Elsa", "Scheduling", "Start the workflow on a schedule, by a cron expression, or wait for its next time.",
+    Kind = ActivityKind.Trigger)]
 public sealed class Cron : ScheduledTrigger
 {
     [Required]
@@ -109,7 +110,7 @@ internal sealed record CronBookmark(DateTimeOffset ExecuteAt, string CronExpress
     DateTimeOffset IDueStimulus.DueAt => ExecuteAt;
 }
 
-[Activity("Elsa", "Scheduling", "Start the workflow at a fixed interval, or wait for one.", Kind = ActivityKind.Trigger)]
+[Activity("Elsa", "Scheduling", "Schedule the workflow at a fixed interval, or wait for one.", Kind = ActivityKind.Trigger)]
 public sealed class Timer : ScheduledTrigger
 {
     [Input(Description = "The time between two runs.", DefaultValue = "00:01:00")]

@@ -13,10 +13,8 @@ internal static class DefinitionChangeEndpoints
         var admin = api.MapHostChanges().Demand(AccessRole.Admin).AddEndpointFilter(new DefinitionAudit());
         var drafts = new DraftSaves();
         admin.MapPost("/workflow-definitions", SaveAsync).WithMetadata(drafts).AddEndpointFilter(drafts);
-        admin.MapPost("/workflow-definitions/import",
-            (HttpRequest request, DefinitionModel models, ClaimsPrincipal user) => ImportAsync(null, request, models, user));
-        admin.MapPut("/workflow-definitions/{definitionId}/import", (string definitionId,
-            HttpRequest request, DefinitionModel models, ClaimsPrincipal user) => ImportAsync(definitionId, request, models, user));
+        admin.MapPost("/workflow-definitions/import", (HttpRequest request) => ImportAsync(null, request));
+        admin.MapPut("/workflow-definitions/{definitionId}/import", ImportAsync);
         admin.MapPost("/workflow-definitions/import-files", ImportFilesAsync).DisableAntiforgery();
         admin.MapPost("/workflow-definitions/{definitionId}/publish", PublishAsync);
         admin.MapPost("/workflow-definitions/{definitionId}/retract", RetractAsync);
@@ -29,28 +27,61 @@ internal static class DefinitionChangeEndpoints
         admin.MapDefinitionDeletions();
     }
 
-    private static async Task<IResult> SaveAsync(HttpRequest request, DefinitionModel models, ClaimsPrincipal user)
+    /// <summary>
+    /// A draft that cannot be published is saved all the same. An editor sends the revision on which it has worked as If-Match.
+    /// After a conflict, it saves with ?keep=draft, which leaves the other draft in the history, or with ?keep=latest.
+    /// With ?warnings=refuse, a version with warnings is not published.
+    /// </summary>
+    private static async Task<IResult> SaveAsync(HttpRequest request, IWorkflowDefinitions definitions, DefinitionModel models)
     {
-        if (DraftSaves.RearrangedBy(request.HttpContext) is { } unchanged)
-            return await SavedAsync(unchanged, alreadyPublished: true, models, user);
+        var (context, checks) = (request.HttpContext, request.HttpContext.RequestServices.GetRequiredService<VersionChecks>());
+        if (DraftSaves.RearrangedBy(context) is { } unchanged)
+            return await SavedAsync(unchanged, alreadyPublished: true, context);
 
         var body = await Body.ReadObjectAsync(request);
         var model = body["model"] as JsonObject ?? throw new RequestRefusedException("model", "The definition is missing.");
-        var publishes = References.IsTrue(body["publish"]);
-        return await SavedAsync(await models.SaveAsync(model, "model.", publishes), alreadyPublished: false, models, user);
+        var draft = await StoreAsync(models.DocumentOf(model, "model."), request, definitions);
+        context.Response.Headers.ETag = DefinitionRevision.TagOf(draft);
+        if (!References.IsTrue(body["publish"]))
+            return await SavedAsync(draft, alreadyPublished: draft.IsPublished, context);
+
+        checks.Require(draft);
+        if (request.Text("warnings") == "refuse" && await checks.WarningsAsync(draft) is { Count: > 0 } warnings)
+            return ElsaJson.Json(new { Warnings = warnings, Stops = checks.Stops(draft.Document) }, StatusCodes.Status400BadRequest);
+
+        return await SavedAsync(await definitions.PublishAsync(draft.DefinitionId), alreadyPublished: false, context);
     }
 
-    private static async Task<IResult> ImportAsync(string? definitionId, HttpRequest request, DefinitionModel models, ClaimsPrincipal user)
+    private static async Task<WorkflowDefinition> StoreAsync(JsonObject document, HttpRequest request, IWorkflowDefinitions definitions)
     {
+        if (request.Text("keep") == "draft")
+            return await definitions.SaveAsNewAsync(document);
+        if (request.Text("keep") == "latest")
+        {
+            await definitions.ReviseAsync(revision => revision.StoreBesideAsync(document));
+            return (await definitions.FindAsync($"{document["definitionId"]}"))!;
+        }
+
+        return DefinitionRevision.Of(request) is { } revision
+            ? await definitions.SaveEditAsync(document, revision)
+            : await definitions.SaveAsync(document);
+    }
+
+    private static async Task<IResult> ImportAsync(string? definitionId, HttpRequest request)
+    {
+        var (context, services) = (request.HttpContext, request.HttpContext.RequestServices);
         var model = await Body.ReadObjectAsync(request);
         if (definitionId is not null)
             model["definitionId"] = definitionId;
         var isNew = References.Text(model["definitionId"]) is not { Length: > 0 };
-        var saved = await models.SaveAsync(model, "", publishes: false);
-        return ElsaJson.Json(models.Of(saved, user), isNew ? StatusCodes.Status201Created : StatusCodes.Status200OK);
+
+        var models = services.GetRequiredService<DefinitionModel>();
+        var saved = await services.GetRequiredService<IWorkflowDefinitions>().SaveAsNewAsync(models.DocumentOf(model, ""));
+        context.Response.Headers.ETag = DefinitionRevision.TagOf(saved);
+        return ElsaJson.Json(models.Of(saved, context.User), isNew ? StatusCodes.Status201Created : StatusCodes.Status200OK);
     }
 
-    private static async Task<IResult> ImportFilesAsync(IFormFileCollection files, DefinitionModel models)
+    private static async Task<IResult> ImportFilesAsync(IFormFileCollection files, IWorkflowDefinitions definitions, DefinitionModel models)
     {
         foreach (var file in files)
         {
@@ -61,30 +92,40 @@ internal static class DefinitionChangeEndpoints
             if (UserText.FaultOf(model, text) is { } undecodable)
                 throw new RequestRefusedException(file.FileName, undecodable);
 
-            await models.SaveAsync(model, $"{file.FileName}: ", publishes: false);
+            await definitions.SaveAsNewAsync(models.DocumentOf(model, $"{file.FileName}: "));
         }
 
         return ElsaJson.Json(new { files.Count });
     }
 
-    private static async Task<IResult> PublishAsync(string definitionId, IWorkflowDefinitions definitions, DefinitionModel models,
-        ClaimsPrincipal user, CancellationToken cancellationToken)
+    private static async Task<IResult> PublishAsync(
+        string definitionId, IWorkflowDefinitions definitions, VersionChecks checks, HttpContext context)
     {
-        if (await definitions.FindAsync(definitionId, cancellationToken: cancellationToken) is not { } latest)
+        if (await definitions.FindAsync(definitionId, cancellationToken: context.RequestAborted) is not { } latest)
             return Results.NotFound();
-        return await SavedAsync(await definitions.PublishAsync(definitionId, cancellationToken), latest.IsPublished, models, user);
+
+        checks.Require(latest);
+        return await SavedAsync(await definitions.PublishAsync(definitionId, context.RequestAborted), latest.IsPublished, context);
     }
 
-    private static async Task<IResult> SavedAsync(WorkflowDefinition definition, bool alreadyPublished, DefinitionModel models,
-        ClaimsPrincipal user) => ElsaJson.Json(new
+    private static async Task<IResult> SavedAsync(WorkflowDefinition definition, bool alreadyPublished, HttpContext context)
+    {
+        var (services, isPublished) = (context.RequestServices, definition.IsPublished);
+        var checks = services.GetRequiredService<VersionChecks>();
+        var leftBehind = isPublished ? await checks.LeftBehindAsync(definition.DefinitionId) : [];
+        if (DraftSaves.RearrangedBy(context) is null)
+            context.Response.Headers.ETag = DefinitionRevision.TagOf(definition);
+
+        return ElsaJson.Json(new
         {
-            WorkflowDefinition = models.Of(definition, user),
+            WorkflowDefinition = services.GetRequiredService<DefinitionModel>().Of(definition, context.User),
             AlreadyPublished = alreadyPublished,
             ConsumingWorkflowCount = Updated(definition.Consumers).Count(),
             ValidationErrors = Array.Empty<object>(),
-            Warnings = definition.IsPublished ? await models.WarningsAsync(definition) : [],
-            Stops = definition.IsPublished ? models.Stops(definition.Document) : [],
+            Warnings = isPublished ? [.. await checks.WarningsAsync(definition), .. leftBehind] : Array.Empty<string>(),
+            Stops = isPublished ? checks.Stops(definition.Document) : [],
         });
+    }
 
     private static IEnumerable<string> Updated(IEnumerable<ConsumerUpdate> consumers) =>
         consumers.Where(consumer => consumer.Faults.Count == 0).Select(consumer => consumer.DefinitionId);
@@ -113,17 +154,22 @@ internal static class DefinitionChangeEndpoints
         return ElsaJson.Json(models.Of((await definitions.FindAsync(definitionId, cancellationToken: cancellationToken))!, user));
     }
 
+    /// <summary>Callers return to the earlier version at once. A workflow that is not published only gets a draft.</summary>
     private static async Task<IResult> RevertAsync(string definitionId, int version, HttpResponse response,
         IWorkflowDefinitions definitions, IDefinitionCatalog catalog, CancellationToken cancellationToken)
     {
+        var isLive = await definitions.FindAsync(definitionId, VersionOptions.Published, cancellationToken) is not null;
         var draft = await definitions.RevertAsync(definitionId, version, cancellationToken);
+        if (isLive)
+            await definitions.PublishAsync(definitionId, CancellationToken.None);
+
         response.Headers.Location = $"/elsa/api/workflow-definitions/by-id/{draft.Id}";
         var summary = await catalog.ListAsync(new DefinitionFilter { Ids = [draft.Id] }, cancellationToken);
         return ElsaJson.Json(DefinitionListEndpoints.Summary(summary.Items[0], links: null), StatusCodes.Status201Created);
     }
 
     private static async Task<IResult> PublishManyAsync(HttpRequest request,
-        IWorkflowDefinitions definitions, DefinitionModel models, CancellationToken cancellationToken)
+        IWorkflowDefinitions definitions, VersionChecks checks, CancellationToken cancellationToken)
     {
         List<string> done = [], already = [], notFound = [], failed = [];
         var warnings = new Dictionary<string, IReadOnlyList<string>>();
@@ -135,9 +181,11 @@ internal static class DefinitionChangeEndpoints
                 (latest is null ? notFound : latest.IsPublished ? already : done).Add(id);
                 if (latest is not { IsPublished: false })
                     continue;
+                checks.Require(latest);
                 var published = await definitions.PublishAsync(id, cancellationToken);
                 consumers.AddRange(published.Consumers);
-                if (await models.WarningsAsync(published) is { Count: > 0 } found)
+                List<string> found = [.. await checks.WarningsAsync(published), .. await checks.LeftBehindAsync(id)];
+                if (found.Count > 0)
                     warnings[id] = found;
             }
             catch (DefinitionException exception)

@@ -24,9 +24,14 @@ internal static class DefinitionDocumentEndpoints
     }
 
     private static async Task<IResult> FindAsync(string definitionId, HttpRequest request, ClaimsPrincipal user,
-        IWorkflowDefinitions definitions, DefinitionModel model, CancellationToken cancellationToken) =>
-        await definitions.FindAsync(definitionId, Versions.Of(request, VersionOptions.Latest), cancellationToken) is { } found
-            ? ElsaJson.Json(model.Of(found, user)) : Results.NotFound();
+        IWorkflowDefinitions definitions, DefinitionModel model, CancellationToken cancellationToken)
+    {
+        if (await definitions.FindAsync(definitionId, Versions.Of(request, VersionOptions.Latest), cancellationToken) is not { } found)
+            return Results.NotFound();
+
+        request.HttpContext.Response.Headers.ETag = DefinitionRevision.TagOf(found);
+        return ElsaJson.Json(model.Of(found, user));
+    }
 
     private static async Task<IResult> ExportAsync(string definitionId, HttpRequest request, IWorkflowDefinitions definitions,
         CancellationToken cancellationToken)

@@ -10,42 +10,14 @@ using Masterplan.Server.Elsa.Requests;
 namespace Masterplan.Server.Elsa.Definitions;
 
 /// <summary>Adds members that Studio requires and a document may leave out.</summary>
-internal sealed class DefinitionModel(IActivityRegistry registry, IWorkflowDefinitions definitions, Release release)
+internal sealed class DefinitionModel(IActivityRegistry registry, IWorkflowDefinitions definitions)
 {
     private static readonly string[] Lists = ["variables", "inputs", "outputs", "outcomes"];
     private static readonly string[] Maps = ["customProperties", "options"];
     private static readonly string[] Flags = ["isReadonly", "isSystem"];
 
-    /// <summary>A draft that cannot be published is saved all the same.</summary>
-    public async Task<WorkflowDefinition> SaveAsync(JsonObject sent, string path, bool publishes)
-    {
-        var draft = await definitions.SaveAsync(DefinitionInput.Document(sent, path, registry, IdentityGenerator.GenerateId));
-        return publishes ? await definitions.PublishAsync(draft.DefinitionId) : draft;
-    }
-
-    public IReadOnlyList<string> Warnings(JsonObject document) =>
-    [
-        .. definitions.Warnings(document),
-        .. TriggerWarnings.Of(document, definitions),
-        .. ReferenceChecks.Warnings(document, registry),
-        .. MissingSteps.Warnings(new(document)),
-        .. VerdictNotes.Untested(definitions.Verdicts(document)),
-        .. DrawingWarnings(document),
-    ];
-
-    /// <summary>Also those about the workflows that a published version calls.</summary>
-    public async Task<IReadOnlyList<string>> WarningsAsync(WorkflowDefinition published)
-    {
-        if (!WorkflowCalls.HasCalls(published.Document))
-            return Warnings(published.Document);
-
-        var all = await definitions.ListAsync(VersionOptions.Published);
-        var calls = new WorkflowCalls(all.Select(one => one.Document));
-        return [.. Warnings(published.Document), .. calls.WarningsFor(published.DefinitionId)];
-    }
-
-    /// <summary>The outcomes that will stop a run.</summary>
-    public IReadOnlyList<string> Stops(JsonObject document) => [.. VerdictNotes.Stops(definitions.Verdicts(document))];
+    public JsonObject DocumentOf(JsonObject sent, string path) =>
+        DefinitionInput.Document(sent, path, registry, IdentityGenerator.GenerateId);
 
     public JsonObject Of(WorkflowDefinition definition, ClaimsPrincipal user)
     {
@@ -69,22 +41,12 @@ internal sealed class DefinitionModel(IActivityRegistry registry, IWorkflowDefin
     {
         if (await definitions.FindAsync(definitionId) is not { IsPublished: true } published)
             return null;
-        var moved = DefinitionInput.Document(sent, "model.", registry, IdentityGenerator.GenerateId);
+        var moved = DocumentOf(sent, "model.");
         if (!DifferOnlyInLayout(published.Document, moved))
             return null;
         var document = (JsonObject)published.Document.DeepClone();
         document["root"] = moved["root"]!.DeepClone();
         return published with { Document = document };
-    }
-
-    /// <summary>A shipped workflow reports its failures through its goal, so only the warnings about edits are left.</summary>
-    private IEnumerable<string> DrawingWarnings(JsonObject document)
-    {
-        var shipped = release.Find($"{document["definitionId"]}");
-        return WarningsOf(new(document)).Except(shipped is null ? [] : WarningsOf(new(shipped.Document)));
-
-        IEnumerable<string> WarningsOf(WorkflowDrawing drawing) =>
-            [.. LoopWarnings.Of(drawing), .. DeadStepWarnings.Of(drawing, registry), .. FailurePathWarnings.Of(drawing)];
     }
 
     private JsonObject Completed(JsonObject document)

@@ -126,6 +126,7 @@ internal class RefusalFilter : IEndpointFilter
             AlreadyRunningException other => Refusal(StatusCodes.Status409Conflict, other.Message, RunLinks.Of(other.RunningInstanceId)),
             RunStateException or DefinitionInUseException or WorkflowIsCalledException =>
                 Refusal(StatusCodes.Status409Conflict, exception.Message),
+            DraftChangedException => Refusal(StatusCodes.Status412PreconditionFailed, exception.Message),
             ForbiddenException => Refusal(StatusCodes.Status403Forbidden, exception.Message),
             TooManyLoginsException => Refusal(StatusCodes.Status429TooManyRequests, exception.Message),
             InvalidDataException => Refusal(StatusCodes.Status400BadRequest, $"The form cannot be read: {exception.Message}"),

@@ -1,6 +1,7 @@
 using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Plans;
 using Masterplan.Operations.Steering;
 using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Definitions;
@@ -24,6 +25,7 @@ internal static class ExecutionEndpoints
             .WithMetadata(new AuditedAttribute());
         steering.MapPost("/workflow-definitions/{definitionId}/execute", async (string definitionId, HttpContext context) =>
             await ExecuteAsync(definitionId, await Body.ReadAsync<ExecuteRequest>(context.Request), context));
+        steering.MapPost("/workflow-definitions/{definitionId}/plan", PlanAsync).ForPlans();
         steering.MapPost("/workflow-definitions/{definitionId}/dispatch", DispatchAsync);
         steering.MapPost("/workflow-definitions/{definitionId}/bulk-dispatch", DispatchManyAsync);
     }
@@ -43,6 +45,19 @@ internal static class ExecutionEndpoints
 
         var instances = services.GetRequiredService<IWorkflowInstances>();
         return new LateJson(async () => new { WorkflowState = await instances.StateAsync(started.Run, token) });
+    }
+
+    /// <summary>Takes the request of a start, and changes nothing. A workflow that reaches no cluster has no lines.</summary>
+    private static async Task<IResult> PlanAsync(string definitionId, HttpContext context)
+    {
+        var body = await Body.ReadAsync<ExecuteRequest>(context.Request);
+        if (await FindAsync(definitionId, body, context) is not { } definition)
+            return Results.NotFound();
+
+        var (services, token) = (context.RequestServices, context.RequestAborted);
+        var start = StartOf(definition, body, services);
+        await services.GetRequiredService<RunAccess>().RequireStartAsync(context.Sender(definitionId, body), start, token);
+        return ElsaJson.Json(await StartPlan.ReadAsync(definition, start, context.User.IsAtLeast(AccessRole.Admin), services, token));
     }
 
     private static async Task<IResult> DispatchAsync(string definitionId, HttpContext context)
@@ -76,12 +91,28 @@ internal static class ExecutionEndpoints
         var services = context.RequestServices;
         var sender = context.Sender(definition.DefinitionId, body);
         var started = await services.GetRequiredService<RunStarting>()
-            .StartAsync(sender, () => Task.FromResult(Prepare(definition, body, count, services)), context.RequestAborted);
+            .StartAsync(sender, () => Task.FromResult(Prepare(definition, body, count, context)), context.RequestAborted);
         context.Concerns(started.Cluster ?? body.CorrelationId, string.Join(' ', started.Runs));
         return started;
     }
 
-    private static RunRequest Prepare(WorkflowDefinition definition, ExecuteRequest body, int count, IServiceProvider services)
+    private static RunRequest Prepare(WorkflowDefinition definition, ExecuteRequest body, int count, HttpContext context)
+    {
+        var services = context.RequestServices;
+        var start = StartOf(definition, body, services);
+        var isOperation = StartChecks.IsOperationOfCluster(start);
+        if (!isOperation)
+            AuditTrail.Describe($"Start {DefinitionAudit.Title(definition)}");
+        if (context.Request.Text(Answer.PlanParameter) is not { Length: > 0 } shown)
+            return new(start) { Count = count };
+
+        return new(start) { Count = count, Answer = new(AcceptsAll: false, shown), ReadPlan = isOperation ? null : ReadPlanAsync };
+
+        async Task<PlanOutline> ReadPlanAsync() =>
+            (await services.GetRequiredService<RunPreviews>().ReadVersionAsync(start, context.RequestAborted)).OutlineOfAll();
+    }
+
+    private static StartRequest StartOf(WorkflowDefinition definition, ExecuteRequest body, IServiceProvider services)
     {
         var id = definition.DefinitionId;
         if (IsInternal(definition, services.GetRequiredService<Release>()))
@@ -93,12 +124,8 @@ internal static class ExecutionEndpoints
                     + $"Start one of those: {operations}.");
         }
 
-        var definitions = services.GetRequiredService<IWorkflowDefinitions>();
-        var faults = definition.IsPublished ? [] : definitions.Validate(definition.Document.ToJsonString());
-        if (faults.Count > 0)
-            throw new DefinitionException(id, faults);
-
-        var start = new StartRequest(id)
+        services.GetRequiredService<VersionChecks>().Require(definition);
+        return new(id)
         {
             DefinitionVersionId = definition.Id,
             CorrelationId = body.CorrelationId,
@@ -106,9 +133,6 @@ internal static class ExecutionEndpoints
             TriggerActivityId = body.TriggerActivityId,
             Input = body.Values(),
         };
-        if (!StartChecks.IsOperationOfCluster(start))
-            AuditTrail.Describe($"Start {DefinitionAudit.Title(definition)}");
-        return new(start) { Count = count };
     }
 
     /// <summary>An edited workflow of the first release has no such property, and takes that of the shipped version.</summary>

@@ -16,7 +16,7 @@ internal static class AdminPages
     {
         foreach (var list in All)
         {
-            LivePage.MapPolled(app, list.Path, AccessRole.Admin, async (context, _) => await ReadAsync(new(list), context));
+            LivePage.MapPolled(app, list.Path, AccessRole.Admin, async (context, _) => await ReadAsync(ViewOf(list, context), context));
             app.MapPost(list.Path, (Delegate)((HttpContext context) => AddAsync(list, context))).Audited(list.Addition);
             foreach (var action in list.Actions)
             {
@@ -27,6 +27,13 @@ internal static class AdminPages
                     .Audited(action.Audited);
             }
         }
+    }
+
+    /// <summary>An action returns to its list with its name in the query.</summary>
+    private static AdminView ViewOf(AdminList list, HttpContext context)
+    {
+        var done = list.Actions.FirstOrDefault(action => action.Route == context.Request.Query["done"]);
+        return new(list) { Outcome = done is null ? null : new($"Done: {done.Audited}.") };
     }
 
     private static int StatusOf(IReadOnlyList<string> faults) =>
@@ -73,7 +80,7 @@ internal static class AdminPages
             AuditTrail.DescribeOnce($"{action.Audited}: {id}");
             return answer is ProblemHttpResult refusal
                 ? await AskAsync(list, action, id, [refusal.ProblemDetails.Detail!], context)
-                : View.SeeOther(list.Path, context);
+                : View.SeeOther($"{list.Path}?done={action.Route}", context);
         }
         catch (ConfigurationException refused)
         {

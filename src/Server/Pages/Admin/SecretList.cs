@@ -27,20 +27,19 @@ internal sealed class SecretList : AdminList
         new(AdminAction.Removal, SecretEndpoints.Delete, AdminAction.Asking("Its value cannot be brought back."), RemoveAsync),
     ];
 
-    public override async Task<IEnumerable<AdminRow>> ReadAsync(HttpContext context) =>
-        from cluster in await context.Service<ClusterRegistry>().ListAsync(context.RequestAborted)
-        from name in context.Service<ClusterSecrets>().OwnNames(cluster.Name)
-        select new AdminRow(name, cluster.Name) { Id = $"{cluster.Name}/{name}" };
+    public override Task<IEnumerable<AdminRow>> ReadAsync(HttpContext context) => Task.FromResult(
+        from cluster in context.Service<ClusterSecrets>().ClusterNames()
+        from name in context.Service<ClusterSecrets>().OwnNames(cluster)
+        select new AdminRow(name, cluster) { Id = $"{cluster}/{name}" });
 
     public override async Task<AdminOutcome> AddAsync(FormValues form, HttpContext context)
     {
         var (cluster, name, registry) = (form["cluster"].Trim(), form["name"].Trim(), context.Service<ClusterRegistry>());
-        if (await registry.FindAsync(cluster, context.RequestAborted) is null)
-            throw await registry.UnknownAsync(cluster, context.RequestAborted);
-
-        SecretEndpoints.Set(cluster, name, new(form["value"]), context, context.Service<ClusterSecrets>());
+        var isKnown = await registry.FindAsync(cluster, context.RequestAborted) is not null;
+        SecretEndpoints.Set(cluster, name, new(form["value"].TrimEnd('\r', '\n')), context, context.Service<ClusterSecrets>());
         AuditTrail.Describe($"{Addition}: {name}");
-        return new($"The secret '{name}' is stored. Manifests and charts of '{cluster}' get it with the next apply.");
+        var use = isKnown ? $"Manifests and charts of '{cluster}' get it with the next apply" : $"Cluster '{cluster}' does not exist yet";
+        return new($"The secret '{name}' is stored. {use}.");
     }
 
     private static Task<IResult> RemoveAsync(string id, FormValues form, HttpContext context)

@@ -17,6 +17,8 @@ internal sealed class UserList : AdminList
 
     private static FormField Password => new("password", "Password", FieldKind.Secret) { IsRequired = true };
 
+    private static FormField Again => new("again", "Password again", FieldKind.Secret) { IsRequired = true };
+
     public override string Path => "/admin/users";
 
     public override string Title => "Users";
@@ -26,13 +28,15 @@ internal sealed class UserList : AdminList
     public override string Addition => UserEndpoints.Add;
 
     public override IReadOnlyList<FormField> Fields =>
-        [new("name", "Name", FieldKind.Text) { IsRequired = true }, Password, Role, Clusters];
+        [new("name", "Name", FieldKind.Text) { IsRequired = true }, Password, Again, Role, Clusters];
 
     public override IReadOnlyList<AdminAction> Actions =>
     [
         new("Limit", UserEndpoints.Limit, AskForLimitAsync,
             (name, form, context) => UserEndpoints.LimitAsync(name, new(Items(form[Clusters.Name])), context)),
-        new("Set password", UserEndpoints.SetPassword, AdminAction.Asking("The user's sessions end.", Password), SetPasswordAsync),
+        new("Set password", UserEndpoints.SetPassword, AdminAction.Asking("The user's sessions end.", Password, Again), SetPasswordAsync),
+        new("Change role", UserEndpoints.SetRole, AskForRoleAsync,
+            (name, form, context) => UserEndpoints.SetRoleAsync(name, new(RoleOf(form)), context)),
         new(AdminAction.Removal, UserEndpoints.Remove, AskBeforeRemovalAsync, RemoveAsync),
     ];
 
@@ -40,13 +44,17 @@ internal sealed class UserList : AdminList
         ? role
         : throw new ConfigurationException("The form", Role.Name, "Choose a role.");
 
+    public static string PasswordOf(FormValues form) => !form.Names.Contains(Again.Name) || form[Again.Name] == form[Password.Name]
+        ? form[Password.Name]
+        : throw new ConfigurationException("The form", "", "The two passwords differ. Type them again.");
+
     public override Task<IEnumerable<AdminRow>> ReadAsync(HttpContext context) => Task.FromResult(
         from user in UserEndpoints.List(context.Service<Accounts>())
         select new AdminRow(user.Name, user.Role, string.Join(", ", user.Clusters ?? ["All"])));
 
     public override async Task<AdminOutcome> AddAsync(FormValues form, HttpContext context)
     {
-        await UserEndpoints.AddAsync(form["name"], new(RoleOf(form), form[Password.Name], Items(form[Clusters.Name])), context);
+        await UserEndpoints.AddAsync(form["name"], new(RoleOf(form), PasswordOf(form), Items(form[Clusters.Name])), context);
         return new($"The user '{form["name"]}' was added.");
     }
 
@@ -57,8 +65,14 @@ internal sealed class UserList : AdminList
         return Task.FromResult(new AdminQuestion(["A limited operator still sees all clusters."], [field]));
     }
 
+    private static Task<AdminQuestion> AskForRoleAsync(string name, HttpContext context)
+    {
+        var field = Role with { Value = $"{context.Service<Accounts>().Find(name)?.Role}" };
+        return Task.FromResult(new AdminQuestion(["It applies at once. The user's API keys with a higher role end."], [field]));
+    }
+
     private static async Task<IResult> SetPasswordAsync(string name, FormValues form, HttpContext context) =>
-        UserEndpoints.DoneOrUnknown(await context.Service<Accounts>().SetPasswordAsync(name, form[Password.Name]), "user", name);
+        UserEndpoints.DoneOrUnknown(await context.Service<Accounts>().SetPasswordAsync(name, PasswordOf(form)), "user", name);
 
     private static async Task<AdminQuestion> AskBeforeRemovalAsync(string name, HttpContext context)
     {

@@ -74,6 +74,18 @@
 
   localise(main);
 
+  // A double click sends a form once. A download leaves the page open, so the form is free again after a while.
+  let sentAt = -Infinity;
+  document.addEventListener('submit', event => {
+    if (event.target.method !== 'post' || event.defaultPrevented)
+      return;
+    if (performance.now() - sentAt < 10_000)
+      event.preventDefault();
+    else
+      sentAt = performance.now();
+  });
+  addEventListener('pageshow', () => { sentAt = -Infinity; });
+
   // Live pages
 
   if (!main.dataset.live)
@@ -131,6 +143,7 @@
   };
 
   const offline = document.getElementById('offline');
+  const signedOut = document.getElementById('signed-out');
   let source;
   let retry;
 
@@ -143,12 +156,16 @@
     source = new EventSource(main.dataset.live);
     source.addEventListener('section', event => show(JSON.parse(event.data)));
     source.addEventListener('gone', () => location.reload());
-    source.onopen = () => { offline.hidden = true; };
-    source.onerror = () => {
-      offline.hidden = false;
+    source.onopen = () => { offline.hidden = signedOut.hidden = true; };
+    source.onerror = async () => {
+      offline.hidden = !signedOut.hidden;
       // The browser gives up after an answer that is no stream, as from a proxy while the server restarts.
-      if (source.readyState === EventSource.CLOSED)
-        retry = setTimeout(connect, 5000);
+      if (source.readyState !== EventSource.CLOSED)
+        return;
+      retry = setTimeout(connect, 5000);
+      const answer = await fetch('/account', { redirect: 'manual' }).catch(() => null);
+      signedOut.hidden = answer?.type !== 'opaqueredirect';
+      offline.hidden = !signedOut.hidden;
     };
   };
 

@@ -9,7 +9,7 @@ namespace Masterplan.Server.Elsa.Definitions.Files;
 
 /// <summary>Exports published workflows as files, and publishes files.</summary>
 internal sealed class WorkflowSync(
-    IWorkflowDefinitions definitions, DefinitionModel models, StableForm form, SyncMarks marks,
+    IWorkflowDefinitions definitions, DefinitionModel models, VersionChecks checks, StableForm form, SyncMarks marks,
     Release release, IActivityRegistry registry, ISharedStore store, CalledWorkflows called)
 {
     /// <summary>Only the export of an admin lets later files replace an edit from Studio.</summary>
@@ -40,7 +40,10 @@ internal sealed class WorkflowSync(
         await definitions.ReviseAsync(ReviseAsync, token);
 
         var calls = await CallsAsync(files, token);
-        return [.. changes.Select(change => LineOf(change, calls)), .. others.Select(other => LineOf(other, request.Prune))];
+        var lines = new List<WorkflowFileLine>();
+        foreach (var change in changes)
+            lines.Add(await LineOfAsync(change, calls, isPublished: !request.DryRun));
+        return [.. lines, .. others.Select(other => LineOf(other, request.Prune))];
 
         async Task ReviseAsync(IDefinitionRevision revision)
         {
@@ -54,6 +57,7 @@ internal sealed class WorkflowSync(
             faults.AddRange(files.SelectMany(file => refusals[file.Id].Select(file.Locate)));
             changes = await CompareAsync(files.FindAll(file => !refusals.Contains(file.Id)), token);
             var changed = changes.FindAll(change => change.IsDue);
+            faults.AddRange(changed.SelectMany(change => checks.Faults(change.File.Document).Select(change.File.Locate)));
             if (!request.Overwrite)
                 faults.AddRange(await ConflictsAsync(changed));
             faults.AddRange(ids.SelectMany(id => refusals[id], (id, fault) => Kept(id, fault.Message)));
@@ -203,11 +207,17 @@ internal sealed class WorkflowSync(
         return $"Version {published.Version} is newer, from Studio or a release. To keep it, export it.";
     }
 
-    private WorkflowFileLine LineOf(FileChange change, WorkflowCalls calls)
+    /// <summary>An unchanged file is not published again, so its faults only warn.</summary>
+    private async Task<WorkflowFileLine> LineOfAsync(FileChange change, WorkflowCalls calls, bool isPublished)
     {
         var file = change.File;
-        List<string> warnings = [.. models.Warnings(file.Document), .. calls.WarningsFor(file.Id)];
-        return new(file.Id, file.Name, change.Change, warnings) { Stops = models.Stops(file.Document) };
+        List<string> warnings = [.. checks.Warnings(file.Document), .. calls.WarningsFor(file.Id)];
+        if (!change.IsDue)
+            warnings.AddRange(checks.Faults(file.Document).Select(fault => fault.Message));
+        else if (isPublished && change.Published is not null)
+            warnings.AddRange(await checks.LeftBehindAsync(file.Id));
+
+        return new(file.Id, file.Name, change.Change, warnings) { Stops = checks.Stops(file.Document) };
     }
 
     private static WorkflowFileLine LineOf(WorkflowDefinition other, bool prunes) =>

@@ -26,7 +26,7 @@ internal sealed record MergeOffer(
         var definitions = services.GetRequiredService<IWorkflowDefinitions>();
         var conflicts = merge.Conflicts.ToList();
         if (conflicts.Count == 0)
-            conflicts.AddRange(Check(merge.Document, comparison, definitions));
+            conflicts.AddRange(Check(merge.Document, comparison, definitions, services.GetRequiredService<IActivityRegistry>()));
 
         foreach (var conflict in draft?.Conflicts.Except(merge.Conflicts) ?? [])
             conflicts.Add(conflict with { Title = $"{conflict.Title} in your draft" });
@@ -43,12 +43,15 @@ internal sealed record MergeOffer(
 
     /// <summary>A warning that neither version has, such as an unreachable step, is a conflict too.</summary>
     private static IEnumerable<MergeConflict> Check(
-        JsonObject merged, ShippedComparison comparison, IWorkflowDefinitions definitions)
+        JsonObject merged, ShippedComparison comparison, IWorkflowDefinitions definitions, IActivityRegistry registry)
     {
         var faults = definitions.Validate(merged.ToJsonString()).Select(fault => $"{fault}");
-        var warnings = definitions.Warnings(merged)
-            .Except(definitions.Warnings(Parse(comparison.Published!)))
-            .Except(definitions.Warnings(comparison.Shipped.Document));
+        var warnings = WarningsOf(merged)
+            .Except(WarningsOf(Parse(comparison.Published!)))
+            .Except(WarningsOf(comparison.Shipped.Document));
         return faults.Concat(warnings).Select(reason => new MergeConflict("The merged version", reason));
+
+        IEnumerable<string> WarningsOf(JsonObject document) =>
+            UnreachableSteps.Faults(document, registry).Select(fault => fault.Reason).Concat(definitions.Warnings(document));
     }
 }

@@ -18,7 +18,7 @@ public sealed class LimitedRoutesTests(TwoClusters fixture) : IClassFixture<TwoC
         "/login", "/logout", "/elsa/api/identity/", "/elsa/api/bookmarks/resume", "/elsa/hubs/", "/elsa/api/descriptors/",
         "/elsa/api/scripting/", "/elsa/api/activity-executions/report", "/elsa/api/bulk-actions/export/", "/api/workflows/export",
         "/elsa/api/workflow-definitions/{definitionId}/export", "/elsa/api/workflow-instances/{id}/journal",
-        "/api/clusters/{name}/artifacts", "/metrics",
+        "/api/clusters/{name}/artifacts", "/metrics", "/account", "/api/users/{name}/own-password",
     ];
 
     private static readonly string[] Plans = ["/plan", "/apply-plan", "/dry-run"];

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Masterplan.Activities.Safeguards.Prerequisites;
 using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Operations.Workflows;
+using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Tests.Support;
 
 namespace Masterplan.Host.Tests.Operations.Workflows;
@@ -35,9 +36,9 @@ public sealed class MissingStepsTests
             root["activities"]!.AsArray().Add(loop);
         }
 
-        var warnings = MissingSteps.Warnings(new(new() { ["root"] = root })).Select(warning => warning.Split(". ")[^1]);
+        var advice = MissingSteps.Faults(new(new() { ["root"] = root })).Select(fault => fault.Reason.Split(". ")[^1]);
 
-        warnings.ShouldBe(missing.Length == 0 ? [] : [$"Put '{missing}' before this step."]);
+        advice.ShouldBe(missing.Length == 0 ? [] : [$"Put '{missing}' before this step."]);
     }
 
     [Theory]
@@ -48,7 +49,10 @@ public sealed class MissingStepsTests
     {
         var files = Directory.GetFiles(Repository.PathOf(folder), "*.json", SearchOption.AllDirectories);
 
-        files.SelectMany(file => MissingSteps.Warnings(new(JsonNode.Parse(File.ReadAllText(file))!.AsObject()))).ShouldBeEmpty();
+        var drawings = files.Select(file => new WorkflowDrawing(JsonNode.Parse(File.ReadAllText(file))!.AsObject())).ToList();
+
+        drawings.SelectMany(MissingSteps.Faults).ShouldBeEmpty();
+        drawings.SelectMany(MissingSteps.Warnings).ShouldBeEmpty();
     }
 
     [Fact]

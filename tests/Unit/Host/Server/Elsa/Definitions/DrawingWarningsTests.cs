@@ -9,7 +9,7 @@ namespace Masterplan.Host.Tests.Server.Elsa.Definitions;
 
 public sealed class DrawingWarningsTests(SharedServer shared) : IClassFixture<SharedServer>
 {
-    private DefinitionModel Models => shared.Server.Services.GetRequiredService<DefinitionModel>();
+    private VersionChecks Checks => shared.Server.Services.GetRequiredService<VersionChecks>();
 
     [Theory]
     [InlineData("send:500>send", "After '500', the step 'send' runs again without a pause")]
@@ -61,7 +61,7 @@ public sealed class DrawingWarningsTests(SharedServer shared) : IClassFixture<Sh
     public void Shipped_workflows_and_templates_have_no_warning()
     {
         var documents = Release.OfProgram().Workflows.Select(shipped => shipped.Document).Concat(WorkflowTemplates.Read());
-        var warnings = documents.SelectMany(Models.Warnings, (document, warning) => $"{document["definitionId"]}: {warning}");
+        var warnings = documents.SelectMany(Checks.Warnings, (document, warning) => $"{document["definitionId"]}: {warning}");
 
         // A template leaves the choice of its cluster to the user.
         warnings.Where(warning => !warning.Contains("gives no cluster")).ShouldBeEmpty();
@@ -73,7 +73,7 @@ public sealed class DrawingWarningsTests(SharedServer shared) : IClassFixture<Sh
         var copy = Release.OfProgram().Find("staged-upgrade")!.Document;
         copy["definitionId"] = "mine";
 
-        Models.Warnings(copy).ShouldContain(warning => warning.Contains("can still end as succeeded"));
+        Checks.Warnings(copy).ShouldContain(warning => warning.Contains("can still end as succeeded"));
     }
 
     private static JsonObject Step(string id) => id.TrimEnd('2') switch
@@ -117,7 +117,7 @@ public sealed class DrawingWarningsTests(SharedServer shared) : IClassFixture<Sh
 
     private void Check(string lines, string? warning)
     {
-        var warnings = Models.Warnings(new JsonObject { ["definitionId"] = "drawn", ["root"] = Chart("flow", lines) });
+        var warnings = Checks.Warnings(new JsonObject { ["definitionId"] = "drawn", ["root"] = Chart("flow", lines) });
 
         if (warning is null)
             warnings.ShouldBeEmpty();

@@ -25,7 +25,7 @@ public sealed class ReferenceChecksTests(SharedServer shared) : IClassFixture<Sh
         var document = JsonNode.Parse("""{"definitionId": "mine", "inputs": [{"name": "Text"}]}""")!.AsObject();
         document["root"] = Activity(type, "Work", (input, Literal(text)));
 
-        var warnings = shared.Server.Services.GetRequiredService<DefinitionModel>().Warnings(document);
+        var warnings = shared.Server.Services.GetRequiredService<VersionChecks>().Warnings(document);
 
         warnings.Count(one => one.Contains(warning ?? "In the step")).ShouldBe(warning is null ? 0 : 1);
     }

@@ -40,11 +40,11 @@ public sealed class PruneTests(SharedServer shared) : IClassFixture<SharedServer
     [Fact]
     public async Task Work_that_only_Studio_has_is_kept()
     {
-        await Get<DefinitionModel>().SaveAsync(Hook("drawn"), "", publishes: true);
+        await Get<IWorkflowDefinitions>().ImportAsync(Get<DefinitionModel>().DocumentOf(Hook("drawn"), "").ToJsonString(), Token);
         (await RefusalAsync(Other)).ShouldContain("'drawn' cannot be deleted. Version 1 has never been in a file");
 
         await Get<WorkflowSync>().ExportAsync(isAdmin: true, Token);
-        await Get<DefinitionModel>().SaveAsync(Flow("drawn", Activity("Elsa.End", "end")), "", publishes: false);
+        await Get<IWorkflowDefinitions>().SaveAsync(Get<DefinitionModel>().DocumentOf(Flow("drawn", Activity("Elsa.End", "end")), ""), Token);
         (await RefusalAsync(Other)).ShouldContain("newer draft");
 
         (await ApplyAsync(Request(Other) with { Prune = true, Overwrite = true })).ShouldContain("drawn deleted");

@@ -85,7 +85,7 @@ public sealed class WorkflowSyncTests(SharedServer shared) : IClassFixture<Share
     public async Task An_edit_from_Studio_is_replaced_only_after_its_export()
     {
         await ApplyAsync(Saying("edited", "one"));
-        await Get<DefinitionModel>().SaveAsync(Saying("edited", "studio"), "", publishes: false);
+        await Get<IWorkflowDefinitions>().SaveAsync(Get<DefinitionModel>().DocumentOf(Saying("edited", "studio"), ""), Token);
         (await ApplyAsync(Saying("edited", "one"))).ShouldBe("unchanged");
         (await RefusalAsync(Saying("edited", "two"))).ShouldContain("newer draft");
 

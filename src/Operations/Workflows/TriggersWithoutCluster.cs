@@ -3,10 +3,10 @@ using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Operations.Workflows;
 
-/// <summary>Finds triggers whose runs lack a cluster. The workflow can still run in other ways.</summary>
-internal static class TriggerWarnings
+/// <summary>Finds triggers whose runs lack a cluster.</summary>
+internal static class TriggersWithoutCluster
 {
-    public static IEnumerable<string> Of(JsonObject document, IWorkflowDefinitions definitions)
+    public static IEnumerable<(JsonObject Step, string Reason)> Faults(JsonObject document, IWorkflowDefinitions definitions)
     {
         // The schedule of an operation visits every cluster.
         var isOperation = Operation.Find($"{document["definitionId"]}") is not null;
@@ -18,7 +18,7 @@ internal static class TriggerWarnings
             if (RemedyFor(trigger) is not { } remedy)
                 continue;
             var name = DefinitionNodes.NameOf(trigger);
-            yield return $"The trigger '{name}' gives no cluster, which the step '{step}' needs. {remedy}";
+            yield return (trigger, $"The trigger '{name}' gives no cluster, which the step '{step}' needs. {remedy}");
         }
     }
 

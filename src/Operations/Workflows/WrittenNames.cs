@@ -1,0 +1,75 @@
+using System.Text.RegularExpressions;
+using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Runtime.Authoring.Verdicts;
+using Masterplan.Runtime.Json;
+
+namespace Masterplan.Operations.Workflows;
+
+/// <summary>The clusters and nodes whose names are written in the steps of a workflow, and which of them cannot exist.</summary>
+internal sealed partial class WrittenNames
+{
+    private readonly List<(string Step, string? Cluster, string? Node)> _names;
+
+    public WrittenNames(JsonObject document)
+    {
+        var steps = new WorkflowDrawing(document).Steps.ToList();
+
+        // Such a workflow can create any cluster and any pool.
+        var mayStoreSpec = steps.Exists(step => MayStoreSpec(step.Node));
+        _names = mayStoreSpec ? [] : [.. steps.Select(NamesOf).Where(one => (one.Cluster ?? one.Node) is not null)];
+    }
+
+    public bool IsEmpty => _names.Count == 0;
+
+    /// <summary>A node of an existing pool may be added or removed meanwhile, so only the run can refuse it.</summary>
+    /// <param name="clusters">All that the host has.</param>
+    /// <param name="ofRun">The cluster for which the workflow is started, if that is known.</param>
+    public IEnumerable<string> Faults(IReadOnlyList<ClusterRow> clusters, string? ofRun)
+    {
+        foreach (var (step, cluster, node) in _names)
+        {
+            var known = clusters.FirstOrDefault(one => one.Name == (cluster ?? ofRun));
+            if (cluster is not null && known is null)
+                yield return $"The step '{step}' names cluster '{cluster}', which does not exist.";
+            else if (node is not null && known?.ReadSpec().LastKnown is { } spec && !FitsPool(node, new(spec)))
+                yield return $"The step '{step}' names node '{node}', which cluster '{known.Name}' cannot have.";
+        }
+    }
+
+    private static bool MayStoreSpec(JsonObject step) =>
+        $"{step["spec"]?["expression"]?["value"]}".Length > 0
+        || ClusterSteps.StartsWorkflow(step)
+        || step.ContainsKey("workflowDefinitionId")
+        || ($"{step["type"]}" == OperationChecks.StepType
+            && DefinitionNodes.Literal(step["operation"]) is null or WorkflowIds.Bootstrap or WorkflowIds.Apply);
+
+    private static (string Step, string? Cluster, string? Node) NamesOf(DrawnStep step)
+    {
+        if (ClusterSteps.TypeOf(step.Node) is not { } type)
+            return (step.Name, null, null);
+
+        // A loop or an expression may choose the cluster. A step that deletes cleans up after a pool that is gone.
+        var cluster = Written(step.Node["cluster"]);
+        var isOfRun = $"{step.Node["cluster"]?["expression"]?["value"]}".Length == 0 && step.Containers.All(HasNoCluster);
+        var needsNode = type.IsSubclassOf(typeof(NodeActivity)) && !type.Name.StartsWith("Delete", StringComparison.Ordinal);
+        return (step.Name, cluster, needsNode && (cluster is not null || isOfRun) ? Written(step.Node["node"]) : null);
+
+        static bool HasNoCluster(DrawnStep loop) =>
+            !ClusterSteps.Loops(loop.Node).Contains(loop.Node) && $"{loop.Node["cluster"]?["expression"]?["value"]}".Length == 0;
+    }
+
+    private static string? Written(JsonNode? input) =>
+        DefinitionNodes.Literal(input)?.Trim() is { Length: > 0 } name && !name.Contains("${", StringComparison.Ordinal) ? name : null;
+
+    private static bool FitsPool(string node, ClusterPlan plan)
+    {
+        var pool = Numbered().Match(node).Groups["pool"].Value;
+        var pools = plan.Spec.WorkerPools.Select(one => one.Name).Append("master").Append("worker");
+        return pools.Any(name => pool == name || pool == $"{plan.Name}-{name}");
+    }
+
+    [GeneratedRegex(@"\A(?<pool>.+)-[0-9]+\z")]
+    private static partial Regex Numbered();
+}
