@@ -44,7 +44,7 @@ public sealed class AddWorkerPictureTests(Chromium chromium) : BrowserTests
 
     private static async Task DrawAsync(Designer designer)
     {
-        var loop = await designer.AddAsync("Actions", "For each node", 600, 100);
+        var loop = await designer.AddAsync(Kit, "For each node", 600, 100);
         var plan = await designer.AddAsync(Kit, "Plan cluster", 60, 60);
         var check = await designer.AddAsync(Kit, "Check cloud", 330, 60);
         await designer.ConnectAsync(plan, "Done", check);

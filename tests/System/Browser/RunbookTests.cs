@@ -31,7 +31,7 @@ public sealed class RunbookTests(Chromium chromium) : BrowserTests
         var id = await designer.CreateAsync("Sunday cleanup");
 
         var cron = await designer.AddAsync("Scheduling", "Cron", 100, 120);
-        var loop = await designer.AddAsync("Actions", "For each node", 420, 120);
+        var loop = await designer.AddAsync("A kit for clusters", "For each node", 420, 120);
         await designer.ConnectAsync(cron, "Done", loop);
         await designer.WriteAsync(cron, "Cron Expression", "0 3 * * SUN");
         await designer.ChooseAsync(loop, "Cluster", "demo");

@@ -36,7 +36,7 @@ public sealed partial class TaskTests(Chromium chromium) : BrowserTests
         await designer.DeclareAsync("Results");
 
         var cron = await designer.AddAsync("Scheduling", "Cron", 40, 60);
-        var loop = await designer.AddAsync("Actions", "For each node", 300, 60);
+        var loop = await designer.AddAsync("A kit for clusters", "For each node", 300, 60);
         var send = await designer.AddAsync("HTTP", "HTTP Request (flow)", 400, 260);
         await designer.ConnectAsync(cron, "Done", loop);
         await designer.ConnectAsync(loop, "Done", send);

@@ -98,6 +98,7 @@ internal static class CommandExamples
         users add oncall --role operator
         users password oncall
         users limit oncall --cluster staging
+        users role oncall viewer
         users remove oncall --keep-key grafana
         groups
         groups limit developers --cluster staging --cluster test

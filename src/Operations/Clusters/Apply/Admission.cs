@@ -18,7 +18,7 @@ internal sealed record Admission(
     IReadOnlyList<string> Changes,
     IReadOnlyList<string>? Losses)
 {
-    private const string InputName = "Admission";
+    public const string InputName = "Admission";
 
     public static Admission? Of(RunInput input) =>
         input.Values.TryGetValue(InputName, out var json) ? JsonSerializer.Deserialize<Admission>($"{json}") : null;

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Health.Notifications;
+using Masterplan.Activities.Safeguards.Approvals;
 using Masterplan.Activities.Safeguards.Reservations;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Monitoring.Status;
@@ -20,6 +21,7 @@ internal sealed class ProblemReports(
     ClusterWatch watch,
     UsersRuns usersRuns,
     HookEnds hooks,
+    ApprovalBook approvals,
     TimeProvider clock)
     : IProblemReports
 {
@@ -140,8 +142,12 @@ internal sealed class ProblemReports(
             ? []
             : (await instances.ListAsync(failures with { Ids = reported.ConvertAll(one => one.Run!) }, cancellationToken)).Items;
 
+        // A person's no to a loss ends the run, and leaves nothing to attend to.
+        var decided = recent.Count + earlier.Count == 0 ? [] : await approvals.ListAsync(cluster: null, cancellationToken);
+        var rejected = decided.Where(one => one is { Decision: Approval.Rejected, Step: not null }).Select(one => one.Run);
+
         var withTags = new List<WorkflowInstance>();
-        foreach (var run in recent.Concat(earlier))
+        foreach (var run in recent.Concat(earlier).ExceptBy(rejected, run => run.Id))
             withTags.Add(await instances.FindAsync(run.Id, cancellationToken) ?? run);
 
         var problems = new List<Notice>();

@@ -1,11 +1,13 @@
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Runs;
+using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Operations.Monitoring.Status;
 
 /// <summary>Looks at a cluster once for all who ask, and never while nobody asks.</summary>
-internal sealed class ClusterWatch(ClusterRegistry registry, ClusterStatusReader reader, TimeProvider clock)
+internal sealed class ClusterWatch(ClusterRegistry registry, ClusterStatusReader reader, IWorkflowInstances instances, TimeProvider clock)
 {
     private readonly ConcurrentDictionary<string, LastLook> _looks = new(StringComparer.Ordinal);
 
@@ -43,14 +45,16 @@ internal sealed class ClusterWatch(ClusterRegistry registry, ClusterStatusReader
     private async Task<ClusterStatus> ReadFromLastLookAsync(string cluster, CancellationToken cancellationToken)
     {
         var last = _looks.GetOrAdd(cluster, _ => new(earlier => reader.LookAsync(cluster, earlier, default), clock));
-        var look = await last.GetAsync(cancellationToken);
-        var status = await reader.ReadAsync(cluster, look, cancellationToken);
-        var operations = status.Runs.Where(run => ClusterWorkflows.Ids.Contains(run.Definition));
-        if (!last.HasRunEnded(isRunning: RunLine.Primary(operations) is not null))
-            return status;
-
-        var afterRun = await last.GetAsync(cancellationToken);
-        return await reader.ReadAsync(cluster, afterRun, cancellationToken);
+        var ended = new InstanceFilter
+        {
+            CorrelationId = cluster,
+            DefinitionIds = [.. ClusterWorkflows.Ids],
+            Status = WorkflowStatus.Finished,
+            OrderBy = InstanceOrder.Finished,
+            Take = 1,
+        };
+        last.NoteEndedRun((await instances.ListAsync(ended, cancellationToken)).Items is [var newest] ? newest.Id : null);
+        return await reader.ReadAsync(cluster, await last.GetAsync(cancellationToken), cancellationToken);
     }
 
     private sealed class LastLook(Func<ClusterLook?, Task<ClusterLook>> look, TimeProvider clock)
@@ -67,7 +71,7 @@ internal sealed class ClusterWatch(ClusterRegistry registry, ClusterStatusReader
         private ClusterLook? _seen;
         private DateTimeOffset _at;
         private long _looks;
-        private bool _wasRunning;
+        private string? _endedRun;
 
         /// <summary>Callers get the last result while the next look runs.</summary>
         public async Task<ClusterLook> GetAsync(CancellationToken cancellationToken)
@@ -83,23 +87,16 @@ internal sealed class ClusterWatch(ClusterRegistry registry, ClusterStatusReader
             return looking.IsCompletedSuccessfully ? await looking : seen;
         }
 
-        /// <summary>
-        /// A look from the time of a run shows nodes as missing that the run has added, so the run's end outdates it.
-        /// </summary>
-        public bool HasRunEnded(bool isRunning)
+        /// <summary>An earlier look shows what the run has mended or added as missing, so the run's end outdates it.</summary>
+        public void NoteEndedRun(string? run)
         {
             lock (_lock)
             {
-                var hasEnded = _wasRunning && !isRunning;
-                _wasRunning = isRunning;
-                if (hasEnded)
-                {
-                    _at = DateTimeOffset.MinValue;
-                    _looking = null;
-                    _looks++;
-                }
+                if (run == _endedRun)
+                    return;
 
-                return hasEnded;
+                (_endedRun, _at, _looking) = (run, DateTimeOffset.MinValue, null);
+                _looks++;
             }
         }
 

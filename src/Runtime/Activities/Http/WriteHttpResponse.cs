@@ -13,7 +13,7 @@ public sealed class WriteHttpResponse : CodeActivity
     public Input<object?> Content { get; set; } = new(new Expression("Literal", null));
 
     [Input(
-        Description = "The content type. Default: text/plain for text, otherwise application/json.", UIHint = InputUIHints.DropDown,
+        Description = "The content type. Default: application/json for JSON, otherwise text/plain.", UIHint = InputUIHints.DropDown,
         Options = new[] { "", "application/json", "application/xml", "text/html", "text/plain", "text/xml" })]
     public Input<string?> ContentType { get; set; } = new(new Expression("Literal", null));
 
@@ -28,7 +28,7 @@ public sealed class WriteHttpResponse : CodeActivity
         headers.Remove(HttpHeader.ContentType, out var type);
         var body = values.Body(Content, type);
         if (body is not null)
-            type ??= body.IsText ? "text/plain" : "application/json";
+            type ??= body.IsText && body.Type != "application/json" ? "text/plain" : "application/json";
 
         var answer = new HttpAnswer((int)context.Get(StatusCode), type, body?.Text ?? "", headers);
         var request = context.WorkflowExecutionContext.GetProperty<string>(HttpRequestData.PropertyKey)

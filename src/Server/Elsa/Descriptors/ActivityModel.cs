@@ -66,6 +66,8 @@ internal static class ActivityModel
     private static JsonObject Custom(ActivityDescriptor descriptor)
     {
         var properties = new JsonObject { ["Type"] = NameOf(descriptor.ClrType) };
+        if (descriptor.Namespace == "Masterplan")
+            (properties["Subject"], properties["Place"]) = (descriptor.Category, Palette.PlaceOf(descriptor));
         if (descriptor.IsResilient)
             (properties["Resilient"], properties["ResilienceCategory"]) = (true, "HTTP");
         if (descriptor.WorkflowDefinitionId is not null)

@@ -13,9 +13,12 @@ internal static class Palette
     public static readonly string[] Six =
         ["CreateSecurityGroup", "LaunchCoreOsNode", "IssueCertificate", "PushManifest", "WaitForEtcdQuorum", "DrainAndUpgradeNode"];
 
-    /// <summary>With the steps that the templates draw beside them.</summary>
+    /// <summary>The six, and the steps that the templates draw beside them, in the order of their use.</summary>
     private static readonly string[] InKit =
-        [.. Six, "ConfigureNode", "FinishUpgrade", "InstallAddOns", "PlanCluster", "PreflightCloud", "UpgradePreflight", "WaitForAddOns"];
+    [
+        "PlanCluster", "PreflightCloud", "CreateSecurityGroup", "ForEachNode", "LaunchCoreOsNode", "IssueCertificate", "ConfigureNode",
+        "PushManifest", "WaitForEtcdQuorum", "InstallAddOns", "WaitForAddOns", "UpgradePreflight", "DrainAndUpgradeNode", "FinishUpgrade",
+    ];
 
     /// <summary>Steps of our operations that are useful on their own.</summary>
     private static readonly string[] AlsoGeneral =
@@ -29,12 +32,14 @@ internal static class Palette
     {
         if (step.ClrType == typeof(Workflow))
             return Inner;
-        if (step.Namespace != "Masterplan" || step.Category == General)
+        if (step.Namespace != "Masterplan")
             return step.Category;
-
         if (InKit.Contains(step.Name))
             return Kit;
 
-        return AlsoGeneral.Contains(step.Name) ? General : Inner;
+        return step.Category == General || AlsoGeneral.Contains(step.Name) ? General : Inner;
     }
+
+    /// <summary>Null outside the kit, where Studio sorts by name.</summary>
+    public static int? PlaceOf(ActivityDescriptor step) => CategoryOf(step) == Kit ? InKit.IndexOf(step.Name) : null;
 }

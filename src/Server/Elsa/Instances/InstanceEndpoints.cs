@@ -134,11 +134,16 @@ internal sealed record InstanceListRequest(
 
     public IReadOnlyList<TimeFilter>? TimestampFilters { get; init; }
 
+    public string? ParentInstanceId { get; init; }
+
     public static InstanceListRequest Of(HttpRequest request) => new(
         request.Number("page"), request.Number("pageSize"), request.Text("searchTerm"), request.Text("definitionId"),
         request.Texts("definitionIds"), request.Text("correlationId"), request.Number("version"), request.Flag("hasIncidents"),
         request.Choice<WorkflowStatus>("status"), request.Choice<WorkflowSubStatus>("subStatus"), request.Choice<InstanceOrder>("orderBy"),
-        request.Choice<OrderDirection>("orderDirection"));
+        request.Choice<OrderDirection>("orderDirection"))
+    {
+        ParentInstanceId = request.Text("parentInstanceId"),
+    };
 
     public InstanceFilter ToFilter()
     {
@@ -149,6 +154,7 @@ internal sealed record InstanceListRequest(
             DefinitionId = string.IsNullOrEmpty(DefinitionId) ? null : DefinitionId,
             DefinitionIds = DefinitionIds ?? [],
             CorrelationId = string.IsNullOrEmpty(CorrelationId) ? null : CorrelationId,
+            ParentInstanceId = ParentInstanceId,
             Version = Version,
             HasIncidents = HasIncidents,
             Status = Status,

@@ -117,7 +117,19 @@
   };
 
   yaml.addEventListener('input', guard);
-  addEventListener('pageshow', guard);
+  // After Back, the browser fills the fields and the YAML again, but the tree has its first values.
+  const isChanged = input => input.options
+    ? [...input.options].some(option => option.defaultSelected && !option.selected)
+    : input.checked !== input.defaultChecked || input.value !== (input.type === 'checkbox' ? input.value : input.defaultValue);
+  addEventListener('pageshow', () => {
+    const restored = yaml.value;
+    const changed = restored === generated ? [] : [...fields.querySelectorAll('[data-path]')].filter(isChanged);
+    changed.forEach(take);
+    if (changed.length > 0)
+      write();
+    yaml.value = restored;
+    guard();
+  });
   document.getElementById('use-fields').addEventListener('click', () => {
     yaml.value = generated;
     guard();

@@ -338,8 +338,7 @@ const adopt = graph => {
   numberAcrossBodies(graph);
   keepAbovePane(graph);
   nameInnerSteps(graph);
-  if (graph.container.closest('elsa-workflow-definition-editor'))
-    openOnDoubleClick(graph);
+  openOnDoubleClick(graph, graph.container.closest('elsa-workflow-definition-editor') ? 'workflow-asked' : 'child-run-asked');
   graph.on('node:mouseenter', ({ node, view }) => view.container.querySelector('div')?.setAttribute('title', node.getData().metadata?.description ?? ''));
   // Studio leaves the button that deletes a connection beside its port after a drag.
   graph.on('node:mouseenter', () => graph.getEdges().forEach(edge => edge.removeTools()));

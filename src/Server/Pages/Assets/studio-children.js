@@ -1,4 +1,4 @@
-// The box of a step that calls a workflow names the steps inside, and a double click opens that workflow.
+// The box of a step that calls a workflow names the steps inside, and a double click opens that workflow, or its run.
 
 const main = document.querySelector('main.studio');
 
@@ -70,7 +70,7 @@ export const nameInnerSteps = graph => {
 };
 
 // The first click selects the step, which opens its pane and moves the drawing. So the second click may hit something else.
-export const openOnDoubleClick = graph => {
+export const openOnDoubleClick = (graph, request) => {
   let child;
   const open = event => {
     if (!graph.container.isConnected)
@@ -80,7 +80,7 @@ export const openOnDoubleClick = graph => {
       child = cell && childOf(graph.getCellById(cell)?.getData());
     } else if (event.detail === 2 && child) {
       event.stopImmediatePropagation();
-      dispatchEvent(new CustomEvent('workflow-asked', { detail: child }));
+      dispatchEvent(new CustomEvent(request, { detail: child }));
     }
   };
   main.addEventListener('mousedown', open, { capture: true });

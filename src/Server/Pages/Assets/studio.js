@@ -17,7 +17,7 @@
   };
 
   // Through the runtime, so that the elements know where they are.
-  const go = path => mayLeave() && navigate(path);
+  const go = path => (drafts?.mayLeave() ?? true) && navigate(path);
   const navigate = path => customElements.get('elsa-backend-provider') ? Blazor.navigateTo(new URL(path, base).href) : location.assign(new URL(path, base));
 
   let shown = location.pathname;
@@ -46,8 +46,8 @@
     delete main.dataset.placed;
     mark([]);
     await remove(old);
-    revisions.clear();
-    shownVersion = null;
+    drafts?.forget();
+    document.getElementById('blazor-error-ui').style.display = '';
     main.append(create(page));
     main.querySelector('h1').textContent = page.title(page.id);
     document.title = `${page.title(page.id)} – Masterplan`;
@@ -395,158 +395,14 @@
     return unlabelled.length ? { ...options, body: JSON.stringify(body) } : options;
   };
 
-  // By workflow: the revision of the draft on which this editor works. The server refuses a save that is based on an older one.
-  const revisions = new Map();
   const definitionsUrl = '/elsa/api/workflow-definitions';
   const editedId = () => find(new URL(location.href))?.element === pages[1].element ? find(new URL(location.href)).id : null;
   const post = (url, body, headers) =>
     send(url, { method: 'POST', headers: { 'Content-Type': 'application/json', ...headers }, body: JSON.stringify(body) });
 
-  // An edit stays in this tab's storage until the server has it, so it survives a reload and a new login.
-  const keyOf = id => `unsaved ${id}`;
-  const keep = (id, model) => sessionStorage.setItem(keyOf(id), JSON.stringify({ model, revision: revisions.get(id) }));
-  const kept = id => JSON.parse(sessionStorage.getItem(keyOf(id)));
-
-  let deliveries = Promise.resolve();
-  let waitingSaves = 0;
-  let obstacle = null;
-  const save = (id, body, query) => {
-    keep(id, body.model);
-    waitingSaves++;
-    showSaveState();
-    const delivery = deliveries.then(() => deliver(id, body, query)).then(response => {
-      if (--waitingSaves === 0 && (response.ok || response.headers.has('ETag')))
-        sessionStorage.removeItem(keyOf(id));
-      else
-        keep(id, kept(id).model);
-      showSaveState();
-      return response;
-    });
-    deliveries = delivery;
-    return delivery;
-  };
-
-  const deliver = async (id, body, query = '') => {
-    const condition = revisions.has(id) ? { 'If-Match': revisions.get(id) } : {};
-    const response = await post(definitionsUrl + query, body, condition).catch(() => null);
-    if (!response || response.status === 401 || response.status >= 500) {
-      obstacle = response?.status === 401 ? 'login' : 'server';
-      showSaveState();
-      await new Promise(done => setTimeout(done, 2000));
-      return deliver(id, body, query);
-    }
-    obstacle = null;
-    if (response.status === 412)
-      return settleConflict(id, body.model);
-    if (response.headers.has('ETag'))
-      revisions.set(id, response.headers.get('ETag'));
-    return response;
-  };
-
-  const settleConflict = async (id, model) => {
-    const text = 'Choose the draft with which you continue. The other one stays in the history, as a version of its own.';
-    const buttons = [make('button', { value: 'draft' }, 'Keep mine'), ' ', make('button', { value: 'latest' }, 'Take theirs')];
-    const choice = await ask('Somebody else has changed this workflow', [make('p', {}, text)], ...buttons);
-    if (!choice)
-      return settleConflict(id, model);
-    const response = await deliver(id, { model: choice === 'latest' ? kept(id).model : model, publish: false }, `?keep=${choice}`);
-    return choice === 'latest' && response.ok ? reloadEditor(id) : response;
-  };
-
-  let isReloading = false;
-  const reloadEditor = id => {
-    sessionStorage.removeItem(keyOf(id));
-    isReloading = true;
-    location.reload();
-    return new Promise(() => {});
-  };
-
-  // Studio reads the workflow only after the edits of an earlier visit are saved.
-  const loadDraft = async (id, request, options) => {
-    if (kept(id)) {
-      const { model, revision } = kept(id);
-      revisions.set(id, revision);
-      await save(id, { model, publish: false });
-    }
-    const response = await send(request, options);
-    if (response.ok) {
-      revisions.set(id, response.headers.get('ETag'));
-      noteVersion(await response.clone().json());
-    }
-    return response;
-  };
-
-  // A version goes live only after the person has read its warnings.
-  const publish = async (id, body) => {
-    const response = await save(id, body, '?warnings=refuse');
-    const { warnings, stops } = response.status === 400 ? await response.clone().json() : {};
-    if (!warnings)
-      return { response, read: [] };
-    const lines = [...warnings, ...stops];
-    const buttons = [make('button', {}, 'Cancel'), ' ', make('button', { value: 'publish' }, 'Publish anyway')];
-    if (await ask('Publish in spite of these warnings?', lines.map(line => make('p', {}, line)), ...buttons) === 'publish')
-      return { response: await save(id, body), read: lines };
-    noteVersion({ definitionId: id, isPublished: false });
-    return { response: Response.json({ errors: { generalErrors: ['The workflow was not published'] } }, { status: 400 }), read: lines };
-  };
-
-  let shownVersion;
-  const noteVersion = async ({ definitionId, version, isPublished }) => {
-    const url = `${definitionsUrl}/by-definition-id/${encodeURIComponent(definitionId)}?versionOptions=Published`;
-    const known = shownVersion?.definitionId === definitionId ? shownVersion.live : undefined;
-    let live = isPublished ? version : known;
-    if (live === undefined || (!isPublished && live === version))
-      live = await send(url).then(answer => answer.ok ? answer.json() : {}).then(published => published.version ?? null, () => null);
-    shownVersion = { definitionId, isPublished, live };
-    showSaveState();
-  };
-
-  const hasUnsavedEdits = () => !isReloading && editedId() !== null
-    && (waitingSaves > 0 || kept(editedId()) !== null || document.querySelector(`${pages[1].element} .mud-toolbar .mud-badge-dot`) !== null);
-  const mayLeave = () => !hasUnsavedEdits() || confirm('Your last edits are not saved. Leave anyway?');
-  addEventListener('beforeunload', event => hasUnsavedEdits() && event.preventDefault());
-
-  const saveStateText = () => {
-    if (obstacle === 'login')
-      return 'Not saved: your sign-in has ended.';
-    if (obstacle)
-      return 'Not saved: the server does not answer. Trying again…';
-    if (hasUnsavedEdits())
-      return waitingSaves > 0 ? 'Saving…' : 'Not saved yet.';
-    if (shownVersion.isPublished)
-      return `Saved. Version ${shownVersion.live} is live.`;
-    return shownVersion.live ? `Saved as a draft. It differs from version ${shownVersion.live}, which is live.` : 'Saved as a draft. No version is live.';
-  };
-  const saveState = make('p', { className: 'save-state' },
-    make('span', { role: 'status' }), ' ',
-    make('a', { href: '/login', target: '_blank' }, 'Log in'), ' ',
-    make('button', { onclick: () => offerVersions(editedId()) }, 'Versions…'));
-  const showSaveState = () => {
-    if (editedId() === null || (!shownVersion && !obstacle))
-      return saveState.remove();
-    const [status, login] = saveState.children;
-    const text = saveStateText();
-    if (status.textContent !== text)
-      status.textContent = text;
-    login.hidden = obstacle !== 'login';
-    saveState.classList.toggle('failing', obstacle !== null);
-    if (!saveState.isConnected)
-      document.querySelector('main.studio').append(saveState);
-  };
-  new MutationObserver(showSaveState).observe(document.querySelector('main'), { childList: true, subtree: true });
-
-  const offerVersions = async id => {
-    const answer = await send(`${definitionsUrl}/${encodeURIComponent(id)}/versions`);
-    if (!answer.ok)
-      return tell('The versions cannot be read', await faults(answer));
-    const rowOf = ({ version, createdAt, isPublished, isLatest }) => make('p', { className: 'version' },
-      make('span', {}, `Version ${version}, ${new Date(createdAt).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'short' })}`),
-      isPublished || isLatest ? make('em', {}, isPublished ? 'live' : 'draft') : make('button', { value: version }, `Return to version ${version}`));
-    const about = make('p', {}, 'A return makes a copy of that version, and new runs use it at once. Your draft stays in the history.');
-    const version = await ask('Versions', [about, ...(await answer.json()).map(rowOf)], make('button', { autofocus: true }, 'Close'));
-    if (version && mayLeave())
-      await window.fetch(`${definitionsUrl}/${encodeURIComponent(id)}/revert/${version}`, { method: 'POST' });
-  };
+  let drafts;
+  const draftsLoaded = import('/assets/studio-drafts.js')
+    .then(({ Drafts }) => drafts = new Drafts({ send, post, make, ask, tell, faults, editedId }));
 
   // The answer is the query that starts exactly this plan, or null.
   const confirmPlan = async (id, body) => {
@@ -573,8 +429,8 @@
   window.fetch = async (request, options = {}) => {
     const { pathname } = new URL(request.url ?? request, base);
     const edited = editedId();
-    if (edited !== null && !revisions.has(edited) && pathname === `${definitionsUrl}/by-definition-id/${encodeURIComponent(edited)}`)
-      return loadDraft(edited, request, options);
+    if (edited !== null && pathname === `${definitionsUrl}/by-definition-id/${encodeURIComponent(edited)}` && !(await draftsLoaded).knows(edited))
+      return drafts.load(edited, () => send(request, options));
     if (pathname === '/elsa/api/tests/activities')
       return test(pathname, bodyOf(options));
     if (pathname === '/elsa/api/workflow-definitions' && options.method === 'POST')
@@ -600,7 +456,7 @@
     const endsSave = pathname === '/elsa/api/descriptors/activities' && document.querySelector('.x6-node');
     const edit = isSave && bodyOf(options).model.definitionId === edited ? bodyOf(options) : null;
     let read = [];
-    const sendEdit = async () => edit.publish ? ({ read } = await publish(edited, edit)).response : save(edited, edit);
+    const sendEdit = async () => edit.publish ? ({ read } = await drafts.publish(edited, edit)).response : drafts.save(edited, edit);
     const sending = edit ? sendEdit() : send(request, options);
     if (isSave) {
       unsaved = null;
@@ -617,19 +473,14 @@
     if (refusal?.faults) {
       const title = run ? 'The run was not started' : 'The workflow was not published';
       if (edit)
-        noteVersion({ definitionId: edited, isPublished: false });
+        drafts.noteVersion({ definitionId: edited, isPublished: false });
       showFaults(title, refusal.faults);
       return new Response(JSON.stringify({ ...refusal, errors: { generalErrors: [title] } }), response);
     }
     if (response.ok && edited !== null && /\/revert\/\d+$/.test(pathname))
-      return reloadEditor(edited);
-    if (response.ok && edited !== null && /\/(import|retract)$/.test(pathname)) {
-      const stored = await response.clone().json();
-      if (response.headers.has('ETag'))
-        revisions.set(stored.definitionId, response.headers.get('ETag'));
-      if (stored.definitionId === edited)
-        noteVersion(stored);
-    }
+      return drafts.reloadEditor(edited);
+    if (response.ok && edited !== null && /\/(import|retract)$/.test(pathname))
+      await drafts.noteStored(response);
     if (run && !response.ok)
       tell('The run was not started', await faults(response));
     else if (response.status === 409 && pathname.includes('/workflow-definition'))
@@ -637,7 +488,7 @@
     if (options.method === 'POST' && /^\/elsa\/api\/workflow-definitions(\/[^/]+\/publish)?$/.test(pathname) && response.ok) {
       const { workflowDefinition, warnings, stops, alreadyPublished } = await response.clone().json();
       savedVersion = workflowDefinition.id;
-      noteVersion(workflowDefinition);
+      drafts?.noteVersion(workflowDefinition);
       const [newWarnings, newStops] = [warnings, stops].map(lines => alreadyPublished ? [] : lines.filter(line => !read.includes(line)));
       if (newWarnings.length)
         tell('The workflow is published, but', [...newWarnings, ...newStops]);
@@ -699,6 +550,7 @@
     if (document.querySelector('.graph-container')) {
       observer.disconnect();
       import('/assets/studio-canvas.js');
+      import('/assets/studio-panes.js');
     }
   }).observe(document.querySelector('main'), { childList: true, subtree: true });
 
@@ -827,6 +679,14 @@
     select();
   });
   addEventListener('workflow-asked', ({ detail: id }) => untilSaved().then(() => edit(id)));
+  addEventListener('child-run-asked', async ({ detail: definitionId }) => {
+    const query = new URLSearchParams({ parentInstanceId: find(new URL(location.href)).id, definitionId, pageSize: 1 });
+    const { items: [newest] = [] } = await send(`/elsa/api/workflow-instances?${query}`).then(answer => answer.ok ? answer.json() : {});
+    if (newest)
+      view(newest.id);
+    else
+      tell('This step has no child run', ['The run has skipped it, or has not reached it yet.']);
+  });
   addEventListener('click', async event => {
     const link = event.target.closest(breadcrumbs);
     if (!link || isLeaving)

@@ -1,5 +1,7 @@
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Workers;
 using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Runs;
 using Masterplan.Server.Elsa.Requests;
@@ -15,6 +17,10 @@ internal static class RunAgain
     /// <summary>Null if the cluster has no form for the run's workflow.</summary>
     public static async Task<string?> PathAsync(WorkflowInstance run, string cluster, OwnWorkflows own, CancellationToken token)
     {
+        // That form names one worker, so it would propose another removal.
+        if (run.DefinitionId == WorkflowIds.WorkerRemove && RunInput.Of(run).Text(WorkerRemoveOperation.Nodes).Length == 0)
+            return null;
+
         var page = Operation.Find(run.DefinitionId)?.Page;
         if (page is null && await own.FindAsync(cluster, run.DefinitionId, token) is not null)
             page = $"workflows/{Uri.EscapeDataString(run.DefinitionId)}";

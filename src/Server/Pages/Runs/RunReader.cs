@@ -2,6 +2,7 @@ using Masterplan.Activities.Clusters.Records;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Approvals;
 using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Clusters.Apply;
 using Masterplan.Operations.Clusters.Runbooks;
 using Masterplan.Operations.Runs;
 using Masterplan.Operations.Runs.Incidents;
@@ -27,6 +28,7 @@ internal sealed record RunView(NamedRun Run, RunDetail Detail, RunTree Tree, Dat
     [
         HttpRequestData.InputKey, ScheduleFiring.InputKey, CannedResults.InputKey,
         UsersRuns.UnattendedKey, LossApprovals.StartedByStepKey, RunInput.AcceptedLossesName, RunStarter.InputKey, "Run",
+        Admission.InputName, Answer.AcceptLosses.Name,
     ];
 
     public required RunOrigin Origin { get; init; }

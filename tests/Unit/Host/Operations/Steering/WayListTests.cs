@@ -16,9 +16,9 @@ namespace Masterplan.Host.Tests.Operations.Steering;
 public sealed class WayListTests(SteeredServer fixture) : IClassFixture<SteeredServer>
 {
     private const string RoutesThatMoveNoRun = """
-        POST /(login|logout)(/sso.*)?
-        POST /admin/(channels|keys|secrets|users)(/(remove|test|limit|set-password))?
-        (POST|DELETE) /api/(keys/{name}|users/{name}(/clusters|/password)?|groups/clusters|key-ring/(rotate|complete)|doctor)
+        POST /(login|logout|account)(/sso.*)?
+        POST /admin/(channels|keys|secrets|users)(/(remove|test|limit|set-password|change-role))?
+        (POST|DELETE) /api/(keys/{name}|users/{name}(/clusters|/password|/own-password|/role)?|groups/clusters|key-ring/(rotate|complete)|doctor)
         (POST|DELETE) /api/notifications/channels/{name}(/test)?
         (POST|DELETE) /api/clusters/{name}/(locks|reboot-lock|registries|secrets)/{\w+}
         POST /api/clusters/{name}/(plan|apply-plan|dry-run(/{\w+})?|artifacts|backups/fetch|forget|written-out|nodes/{node}/ssh)
@@ -28,7 +28,7 @@ public sealed class WayListTests(SteeredServer fixture) : IClassFixture<SteeredS
         POST /api/selftest/(plan|close)
         POST /api/workflows/(apply|export|{id}/(keep|merge|shipped))
         POST /shipped-workflows/{id}/(keep|merge|take)
-        (POST|PUT|DELETE) /elsa/api/workflow-definitions(/import|/import-files|/{\w+}(/(import|export|publish|retract|update-references|revert/{.*}|version/{.*}))?)?
+        (POST|PUT|DELETE) /elsa/api/workflow-definitions(/import|/import-files|/{\w+}(/(import|export|plan|publish|retract|update-references|revert/{.*}|version/{.*}))?)?
         DELETE /elsa/api/(workflow-definition-versions|workflow-instances)/{id}
         POST /elsa/api/(actions/workflow-definitions|bulk-actions/(cancel|delete|export|publish|retract)|identity|descriptors|scripting|cancel)/.*
         POST /elsa/api/(workflow-instances(/{id}/(journal|variables))?|activity-executions/report|bookmarks/resume|tests/activities)
@@ -39,7 +39,7 @@ public sealed class WayListTests(SteeredServer fixture) : IClassFixture<SteeredS
     private const string CommandsThatMoveNoRun = """
         approvals( list| show)?|runs( list| show| pause| cancel| dismiss)?|schedules( list| pause| resume)?
         artifacts( list)?|audit( saved)?|groups( limit)?|key-ring( rotate| code| restore)?|keys( add| remove)?|notifications( add| remove| test)?
-        rehearsal( os-update| start| status| stop| serve)?|secrets( list| remove| set)?|users( add| limit| password| remove)?
+        rehearsal( os-update| start| status| stop| serve)?|secrets( list| remove| set)?|users( add| limit| password| role| remove)?
         workflows( apply| check| diff| export| keep| merge| new| take| templates)?
         completion|doctor|export|forget|help|import|init|kubeconfig|logs|migrate|plan|registry-login|registry-logout
         serve|simulate|spec|ssh|ssh-key|status|support-bundle|unlock|version

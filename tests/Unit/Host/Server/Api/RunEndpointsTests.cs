@@ -149,7 +149,7 @@ public sealed class RunEndpointsTests : IAsyncLifetime
              "/api/approvals", "/api/approvals/{id}", "/api/approvals/{id}/approve", "/api/approvals/{id}/reject",
              "/api/notifications", "/api/notifications/channels/{name}", "/api/notifications/channels/{name}/test", "/api/clusters/{name}/support-bundle",
              "/api/key-ring", "/api/key-ring/rotate", "/api/key-ring/complete", "/api/clusters/{name}/audit-logs", "/api/clusters/{name}/audit-logs/{log}",
-             "/api/host", "/api/users", "/api/users/{name}", "/api/users/{name}/password", "/api/users/{name}/credentials", "/api/users/{name}/clusters", "/api/groups", "/api/groups/clusters", "/api/keys", "/api/keys/{name}", "/api/keys/{name}/credentials",
+             "/api/host", "/api/users", "/api/users/{name}", "/api/users/{name}/password", "/api/users/{name}/own-password", "/api/users/{name}/role", "/api/users/{name}/credentials", "/api/users/{name}/clusters", "/api/groups", "/api/groups/clusters", "/api/keys", "/api/keys/{name}", "/api/keys/{name}/credentials",
              "/api/runs/{id}/retry-latest", "/api/runs/{id}/force-cancel", "/api/runs/{id}/dismiss",
              "/api/runs/{id}/pause", "/api/runs/{id}/resume", "/api/runs/{id}/retry", "/api/runs/{id}/retry-alike", "/api/runs/{id}/skip", "/api/runs/{id}/cancel", "/api/workflows/{id}/shipped",
              "/api/workflows", "/api/workflows/updates", "/api/workflows/{id}/difference", "/api/workflows/{id}/keep", "/api/workflows/{id}/merge", "/api/clusters/{name}/reboot-lock/{machine}", "/api/clusters/{name}/spec",

@@ -76,7 +76,7 @@ public sealed class WebhookTests(KnownCluster fixture) : IClassFixture<KnownClus
     }
 
     [Fact]
-    public async Task A_schedule_that_gives_no_cluster_is_published_with_a_warning()
+    public async Task A_schedule_that_gives_no_cluster_is_not_published()
     {
         var answer = await PublishAsync(("type", "Elsa.Cron"), ("cronExpression", Literal("0 3 * * *")));
         answer.ShouldContain("The trigger 'in' gives no cluster");
@@ -182,8 +182,8 @@ public sealed class WebhookTests(KnownCluster fixture) : IClassFixture<KnownClus
         var endpoint = Endpoint("in", _id, starts: true, [("authorize", Literal(true)), .. settings]);
         var isOpen = !(bool)endpoint["authorize"]!["expression"]!["value"]!;
         var work = isOpen ? Response("out", "'open'") : Activity("Masterplan.BackupEtcd", "backup");
-        var save = JsonNode.Parse(Save(_id, null, endpoint, work))!;
-        save["model"]!["root"]!["connections"] = new JsonArray();
+        var save = JsonNode.Parse(Save(_id, null, endpoint, Activity("Elsa.FlowDecision", "if", ("condition", Literal(false))), work))!;
+        save["model"]!["root"]!["connections"]![1]!["source"]!["port"] = "True";
         save["model"]!["inputs"] = JsonNode.Parse("""
             [{"name": "Cluster", "type": "String"}, {"name": "Node", "type": "String"},
              {"name": "Count", "type": "Int32"}, {"name": "Run", "type": "String"}]

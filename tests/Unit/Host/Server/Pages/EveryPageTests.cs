@@ -21,7 +21,7 @@ public sealed partial class EveryPageTests(SharedServer shared) : IClassFixture<
     private static readonly string[] Forms =
     [
         "/login", "/login/sign-in", "/clusters/new", "/clusters/{name}/unlock", "/clusters/{name}/workflows/{id}",
-        "/shipped-workflows/{id}",
+        "/shipped-workflows/{id}", "/account",
         .. Operation.All.Select(operation => $"/clusters/{{name}}/{operation.Page}"),
         .. AdminPages.All.SelectMany(list => list.Actions.Select(action => $"{list.Path}/{action.Route}")),
     ];

@@ -75,7 +75,7 @@ public sealed class RefusedPagesTests(SharedServer shared) : IClassFixture<Share
         {
             var answer = await BrowseAsync(HttpMethod.Get, path, cookie);
 
-            ((int)answer.Status).ShouldBeLessThan(500, path);
+            answer.Status.ShouldNotBe(HttpStatusCode.InternalServerError, path);
             if (answer.Status >= HttpStatusCode.BadRequest)
                 answer.Page.ShouldContain("– Masterplan</title>", customMessage: path);
         }

@@ -63,8 +63,8 @@ public sealed class DrawingWarningsTests(SharedServer shared) : IClassFixture<Sh
         var documents = Release.OfProgram().Workflows.Select(shipped => shipped.Document).Concat(WorkflowTemplates.Read());
         var warnings = documents.SelectMany(Checks.Warnings, (document, warning) => $"{document["definitionId"]}: {warning}");
 
-        // A template leaves the choice of its cluster to the user.
-        warnings.Where(warning => !warning.Contains("gives no cluster")).ShouldBeEmpty();
+        warnings.ShouldBeEmpty();
+        documents.SelectMany(Checks.Faults).ShouldBeEmpty();
     }
 
     [Fact]

@@ -100,7 +100,9 @@ public sealed class VersionChecksTests(TwoClusters fixture) : IClassFixture<TwoC
 
         var cron = Activity("Elsa.Cron", "nightly", ("cronExpression", Literal("0 1 * * *")));
         cron["customProperties"] = new JsonObject { ["canStartWorkflow"] = true };
-        return JsonNode.Parse(Save(_id, null, cron, Cordon("cordon", "", "worker-1")))!;
+        var scheduled = JsonNode.Parse(Save(_id, null, cron, Cordon("cordon", "", "worker-1")))!;
+        scheduled["model"]!["inputs"] = JsonNode.Parse("""[{"name": "Cluster", "type": "String"}]""");
+        return scheduled;
     }
 
     private async Task<Reply> PostAsync(string path, string body) =>

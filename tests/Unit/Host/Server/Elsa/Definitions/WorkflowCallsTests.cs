@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Workflows;
@@ -66,6 +67,7 @@ public sealed class WorkflowCallsTests
     public async Task Publishing_names_the_stops_and_a_verdict_that_is_never_tested()
     {
         await using var server = await TestServer.StartAsync();
+        await server.Services.GetRequiredService<ClusterRegistry>().AcceptAsync("demo", "", TestContext.Current.CancellationToken);
         var stored = JsonNode.Parse("""{"memoryReference": {"id": "d"}}""");
         var ask = Activity("Masterplan.WaitForApproval", "Ask", ("cluster", Literal("demo")), ("subject", Literal("Go?")), ("decision", stored));
         var save = JsonNode.Parse(Save("asks", null, ask, Activity("Elsa.End", "end")))!;

@@ -1,4 +1,5 @@
 using System.Net;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Schedules;
@@ -22,6 +23,7 @@ public sealed class SchedulePagesTests
     public async Task Operators_pause_resume_and_start_a_schedule_and_viewers_only_see_it()
     {
         await using var server = await TestServer.StartAsync();
+        await server.Services.GetRequiredService<ClusterRegistry>().AcceptAsync("prod", "", TestContext.Current.CancellationToken);
         await server.Services.GetRequiredService<IWorkflowDefinitions>().ImportAsync(Own, TestContext.Current.CancellationToken);
 
         var page = await server.PageAsync("/schedules");
