@@ -17,10 +17,10 @@ public sealed class AdminTests(Chromium chromium) : BrowserTests
         var page = window.Page;
         await page.ClickAsync("nav >> text=Admin");
 
-        await AddAsync(page, ("name", "ada"), ("password", Secret), ("role", "Operator"), ("clusters", "stagign"));
+        await AddAsync(page, ("name", "ada"), ("password", Secret), ("again", Secret), ("role", "Operator"), ("clusters", "stagign"));
         await Assertions.Expect(page.GetByRole(AriaRole.Alert)).ToContainTextAsync("Known clusters: staging");
         (await page.ContentAsync()).ShouldNotContain(Secret);
-        await AddAsync(page, ("password", Secret), ("clusters", "staging"));
+        await AddAsync(page, ("password", Secret), ("again", Secret), ("clusters", "staging"));
         await Assertions.Expect(page.Locator("tr:has-text('ada')")).ToContainTextAsync("staging");
         await window.ShootAsync("admin-users");
         await ActAsync(page, "Remove: ada");

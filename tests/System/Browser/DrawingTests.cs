@@ -30,8 +30,10 @@ public sealed class DrawingTests(Chromium chromium) : BrowserTests
         await designer.WriteAsync(added, "Text", "Saved");
         await designer.ConnectAsync(Changed, "Done", added);
         var lost = await designer.AddAsync("Console", "Write Line", 900, 100);
+        await designer.PublishAsync(status: 400);
+        (await designer.CloseNoticeAsync()).ShouldContain("No run can reach the step");
+        await designer.ConnectAsync(added, "Done", lost);
         await designer.PublishAsync();
-        await window.Page.Locator("dialog", new() { HasText = "No run can reach the step" }).GetByText("Close").ClickAsync();
         await window.ShootAsync("designer-published");
         var after = await Definitions.FindAsync(Workflow, VersionOptions.Published, Token);
         after!.Version.ShouldBe(before!.Version + 1);
@@ -42,7 +44,7 @@ public sealed class DrawingTests(Chromium chromium) : BrowserTests
         foreach (var activity in old["activities"]!.AsArray())
             Missing(activity, Activity(drawn, (string)activity!["id"]!), (string)activity["id"]!).ShouldBeEmpty();
         var lines = drawn["connections"]!.AsArray();
-        lines.Count.ShouldBe(old["connections"]!.AsArray().Count + 1);
+        lines.Count.ShouldBe(old["connections"]!.AsArray().Count + 2);
         lines.ShouldContain(line => (string)line!["source"]!["activity"]! == Changed && (string)line["source"]!["port"]! == "Done" && (string)line["target"]!["activity"]! == added);
         (await Server.Services.GetRequiredService<IWorkflowInstances>().GetAsync(run, Token)).Version.ShouldBe(before.Version);
         await RestoreAsync(window);

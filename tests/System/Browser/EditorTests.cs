@@ -97,8 +97,7 @@ public sealed class EditorTests(Chromium chromium) : BrowserTests
         await window.ShootAsync("marked-step");
         await page.ClickAsync(".input-list :text('cmdb')");
         await designer.LeaveAsync("Each");
-        await designer.PublishAsync();
-        await designer.CloseNoticeAsync();
+        (await designer.PublishInSpiteOfWarningsAsync()).ShouldContain("names cluster 'unlisted', which does not exist");
 
         (await IsMarkedAsync("Each")).ShouldBeFalse();
         var steps = DefinitionNodes.All((await Definitions.FindAsync("faulty", VersionOptions.Published, Token))!.Document["root"]).ToList();

@@ -66,8 +66,9 @@ public sealed class FirstMinutesTests(Chromium chromium) : BrowserTests
         await window.Page.GotoAsync($"/studio/workflows/instances/{run}/view");
         await window.Page.WaitForSelectorAsync("main[data-placed] .x6-node");
 
-        await designer.Node("Call").Locator(".activity-label").DblClickAsync(new() { Force = true });
+        await designer.Node("Call").Locator(".activity-label").DblClickAsync();
 
+        await window.Page.WaitForURLAsync(address => !address.Contains($"{run}", StringComparison.Ordinal), new() { WaitUntil = WaitUntilState.Commit });
         await designer.Node("Script").WaitForAsync();
         window.Errors.ShouldBeEmpty();
     }

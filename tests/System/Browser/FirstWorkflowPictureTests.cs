@@ -53,8 +53,11 @@ public sealed class FirstWorkflowPictureTests(Chromium chromium) : BrowserTests
     {
         await page.ClickAsync(".mud-toolbar button.mud-success-text");
         await page.FillAsync("dialog [name=Cluster]", cluster);
+        await page.ClickAsync("dialog button[value=run]");
+        (await page.InnerTextAsync("dialog:has-text('Start this plan?') pre")).ShouldContain(cluster);
+        await page.ScreenshotAsync(new() { Path = Tests.Support.Repository.PathOf("artifacts", "screenshots", "designer-plan.png") });
         var answer = await page.RunAndWaitForResponseAsync(
-            () => page.ClickAsync("dialog button[value=run]"), response => response.Url.EndsWith("/execute", StringComparison.Ordinal));
+            () => page.ClickAsync("dialog button[value=start]"), response => response.Url.EndsWith("/execute", StringComparison.Ordinal));
         return (await answer.HeaderValueAsync("x-elsa-workflow-instance-id")).ShouldNotBeNull();
     }
 

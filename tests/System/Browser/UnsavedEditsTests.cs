@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json.Nodes;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Operations.Access;
@@ -64,7 +65,7 @@ public sealed class UnsavedEditsTests(Chromium chromium) : BrowserTests
         await StateAsync(page, "It differs from version 1");
         (await TextsAsync()).ShouldBe(["first", "theirs", "mine"]);
 
-        var file = new FilePayload { Name = "flow.json", MimeType = "application/json", Buffer = [.. Saying("imported").ToJsonString().Select(letter => (byte)letter)] };
+        var file = new FilePayload { Name = "flow.json", MimeType = "application/json", Buffer = Encoding.UTF8.GetBytes($"{Saying("imported")}") };
         await page.RunAndWaitForResponseAsync(() => page.SetInputFilesAsync("input[type=file]", file), answer => answer.Url.EndsWith("/import", StringComparison.Ordinal));
         (await TextsAsync()).ShouldBe(["first", "theirs", "mine", "imported"]);
 
@@ -78,7 +79,8 @@ public sealed class UnsavedEditsTests(Chromium chromium) : BrowserTests
     }
 
     private static JsonObject Saying(string text) => References.Parse("""
-        {"definitionId": "greeting", "name": "Greeting", "root": {"id": "Flow", "type": "Elsa.Flowchart", "activities": [
+        {"$schema": "https://elsaworkflows.io/schemas/workflow-definition/v3.0.0/schema.json",
+         "definitionId": "greeting", "name": "Greeting", "root": {"id": "Flow", "type": "Elsa.Flowchart", "activities": [
          {"id": "Say", "type": "Elsa.WriteLine", "text": {"typeName": "String", "expression": {"type": "Literal", "value": "TEXT"}}}]}}
         """.Replace("TEXT", text, StringComparison.Ordinal))!;
 
