@@ -26,12 +26,13 @@ internal static class DryRun
         return Print(parsed, await host.PostAsync<RunPreview>(path, input.ToRequest(), cancellationToken));
     }
 
-    public static int Print(ParseResult parsed, RunPreview preview)
+    public static int Print(ParseResult parsed, RunPreview preview, string? workflowName = null)
     {
         var others = (preview as OwnRunPreview)?.OtherClusters ?? [];
         parsed.Print([(object)preview], () =>
         {
-            Console.WriteLine($"Dry run of '{preview.Workflow}' for cluster '{preview.Cluster}'{CloudName.Suffix(preview.Cloud)}.");
+            var workflow = workflowName ?? preview.Workflow;
+            Console.WriteLine($"Dry run of '{workflow}' for cluster '{preview.Cluster}'{CloudName.Suffix(preview.Cloud)}.");
             WriteSections(parsed, preview);
             foreach (var other in others)
             {

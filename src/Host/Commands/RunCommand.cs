@@ -66,7 +66,7 @@ internal static class RunCommand
     {
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.Always, token);
         var preview = await host.PostAsync<OwnRunPreview>(parsed.ClusterPath("/dry-run"), request, token);
-        return DryRun.Print(parsed, preview);
+        return DryRun.Print(parsed, preview, request.Workflow);
     }
 
     private static ResultsFile ReadResults(string path)

@@ -32,6 +32,8 @@ internal abstract class Operation
     /// <summary>The help of the command, or of the switch.</summary>
     public abstract string Summary { get; }
 
+    public virtual string SummaryOfForm => Summary;
+
     /// <summary>The text of the button.</summary>
     public abstract string Label { get; }
 

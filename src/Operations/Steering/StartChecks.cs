@@ -60,12 +60,8 @@ internal sealed class StartChecks(
     /// <summary>A misspelt name in a later step would stop the run only after the changes of the earlier ones.</summary>
     public async Task CheckNamesAsync(StartRequest start, CancellationToken token)
     {
-        if (start.DefinitionVersionId is not { } version || await WrittenNamesAsync(version, token) is not { IsEmpty: false } names)
-            return;
-
-        var clusters = await services.GetRequiredService<ClusterRegistry>().ListAsync(token);
-        var faults = names.Faults(clusters, new RunInput(start.Input).Cluster);
-        Refuse(start.DefinitionId, [.. faults.Select(fault => new ConfigurationFault("", $"{fault} Correct the name."))]);
+        if (start.DefinitionVersionId is { } version && await WrittenNamesAsync(version, token) is { } names)
+            await names.RequireAsync(new RunInput(start.Input).Cluster, services, token);
     }
 
     private async Task<WrittenNames?> WrittenNamesAsync(string version, CancellationToken token)

@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Json;
 
@@ -11,9 +12,11 @@ namespace Masterplan.Operations.Workflows;
 internal sealed partial class WrittenNames
 {
     private readonly List<(string Step, string? Cluster, string? Node)> _names;
+    private readonly string _title;
 
     public WrittenNames(JsonObject document)
     {
+        _title = $"{document["name"] ?? document["definitionId"]}";
         var steps = new WorkflowDrawing(document).Steps.ToList();
 
         // Such a workflow can create any cluster and any pool.
@@ -32,13 +35,24 @@ internal sealed partial class WrittenNames
         {
             var known = clusters.FirstOrDefault(one => one.Name == (cluster ?? ofRun));
             if (cluster is not null && known is null)
-                yield return $"The step '{step}' names cluster '{cluster}', which does not exist.";
+                yield return $"The step '{step}' names cluster '{cluster}', which does not exist. Correct the name.";
             else if (node is not null && known?.ReadSpec().LastKnown is { } spec && !FitsPool(node, new(spec)))
-                yield return $"The step '{step}' names node '{node}', which cluster '{known.Name}' cannot have.";
+                yield return $"The step '{step}' names node '{node}', which cluster '{known.Name}' cannot have. Correct the name.";
         }
     }
 
-    private static bool MayStoreSpec(JsonObject step) =>
+    public async Task RequireAsync(string ofRun, IServiceProvider services, CancellationToken token)
+    {
+        if (IsEmpty)
+            return;
+
+        var clusters = await services.GetRequiredService<ClusterRegistry>().ListAsync(token);
+        List<ConfigurationFault> faults = [.. Faults(clusters, ofRun).Select(fault => new ConfigurationFault("", fault))];
+        if (faults.Count > 0)
+            throw new ConfigurationException($"The workflow '{_title}'", faults);
+    }
+
+    public static bool MayStoreSpec(JsonObject step) =>
         $"{step["spec"]?["expression"]?["value"]}".Length > 0
         || ClusterSteps.StartsWorkflow(step)
         || step.ContainsKey("workflowDefinitionId")
@@ -60,14 +74,15 @@ internal sealed partial class WrittenNames
             !ClusterSteps.Loops(loop.Node).Contains(loop.Node) && $"{loop.Node["cluster"]?["expression"]?["value"]}".Length == 0;
     }
 
-    private static string? Written(JsonNode? input) =>
+    public static string? Written(JsonNode? input) =>
         DefinitionNodes.Literal(input)?.Trim() is { Length: > 0 } name && !name.Contains("${", StringComparison.Ordinal) ? name : null;
 
-    private static bool FitsPool(string node, ClusterPlan plan)
+    public static IEnumerable<string> PoolsOf(ClusterPlan plan) => ["master", "worker", .. plan.Spec.WorkerPools.Select(one => one.Name)];
+
+    public static bool FitsPool(string node, ClusterPlan plan)
     {
         var pool = Numbered().Match(node).Groups["pool"].Value;
-        var pools = plan.Spec.WorkerPools.Select(one => one.Name).Append("master").Append("worker");
-        return pools.Any(name => pool == name || pool == $"{plan.Name}-{name}");
+        return PoolsOf(plan).Any(name => pool == name || pool == $"{plan.Name}-{name}");
     }
 
     [GeneratedRegex(@"\A(?<pool>.+)-[0-9]+\z")]

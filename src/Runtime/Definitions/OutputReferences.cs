@@ -45,7 +45,7 @@ internal sealed partial class OutputReferences(WorkflowDrawing drawing, Workflow
         }
 
         if (path.FindOutput(source) is not { } output)
-            return $"The step has no output '{path.Output}'. Its outputs: {Listed(source.Descriptor.Outputs.Select(one => one.Name))}.";
+            return $"That step has no output '{path.Output}'. Its outputs: {Listed(source.Descriptor.Outputs.Select(one => one.Name))}.";
         if (path.Fields.Contains(""))
             return "A field's name is empty.";
         if (path.Fields.Length > 0 && (output.Type == typeof(string) || output.Type.IsPrimitive))

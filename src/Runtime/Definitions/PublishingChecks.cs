@@ -15,10 +15,10 @@ internal static class PublishingChecks
 
         var options = reader.Options;
         var drawing = new WorkflowDrawing(document);
-        var faults = AmbiguousDurations.In(drawing).ToList();
+        var kinds = graph.OwnNodes.DistinctBy(node => node.Activity.Id).ToDictionary(node => node.Activity.Id, node => node.Descriptor);
+        var faults = AmbiguousDurations.In(drawing, kinds).ToList();
         faults.AddRange(new UnknownVariables(drawing).Faults);
 
-        var kinds = graph.OwnNodes.DistinctBy(node => node.Activity.Id).ToDictionary(node => node.Activity.Id, node => node.Descriptor);
         faults.AddRange(
             from fault in options.DocumentCheck?.Invoke(document, kinds) ?? []
             select new DefinitionFault(ActivityPath.Of(fault.Step), fault.Reason));

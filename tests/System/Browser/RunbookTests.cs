@@ -41,7 +41,7 @@ public sealed class RunbookTests(Chromium chromium) : BrowserTests
         await window.ShootAsync("runbook-body");
         await designer.LeaveAsync(loop);
         await designer.PublishAsync();
-        (await window.Page.Locator("dialog.box").InnerTextAsync()).ShouldContain("ends with 'Failed'");
+        await window.Page.WaitForSelectorAsync(".save-state:has-text('Version 1 is live')");
         await window.ShootAsync("runbook-drawn");
 
         var published = await PublishedAsync(id);

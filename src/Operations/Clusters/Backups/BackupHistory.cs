@@ -1,11 +1,13 @@
 using Masterplan.Activities.Backups;
 using Masterplan.Operations.Catalog;
+using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
 
 namespace Masterplan.Operations.Clusters.Backups;
 
 /// <summary>A cluster's backups with their reasons, which follow from the runs that took them.</summary>
-internal sealed class BackupHistory(EtcdBackups backups, IWorkflowInstances instances)
+internal sealed class BackupHistory(EtcdBackups backups, IWorkflowInstances instances, IWorkflowDefinitions definitions)
 {
     public async Task<IReadOnlyList<EtcdBackup>> ListAsync(string cluster, CancellationToken cancellationToken)
     {
@@ -52,8 +54,11 @@ internal sealed class BackupHistory(EtcdBackups backups, IWorkflowInstances inst
         {
             null => null,
             var workflow when ClusterWorkflows.FootprintOf(workflow).IsInBackground => "scheduled",
-            var workflow => Operation.Find(workflow)?.BackupReason ?? $"by the workflow {workflow}",
+            var workflow => Operation.Find(workflow)?.BackupReason ?? $"by the workflow {await NameOfAsync(run, cancellationToken)}",
         };
         return backup with { Reason = reason };
     }
+
+    private async Task<string> NameOfAsync(WorkflowInstance run, CancellationToken token) =>
+        (await definitions.FindByVersionIdAsync(run.DefinitionVersionId, token))?.Name ?? run.DefinitionId;
 }

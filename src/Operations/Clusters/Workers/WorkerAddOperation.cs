@@ -35,6 +35,8 @@ internal sealed class WorkerAddOperation : Operation
 
     public override string Summary => "Add workers up to a total number.";
 
+    public override string SummaryOfForm => "Add or remove workers, to reach a total number.";
+
     public override string Label => "Workers";
 
     public override string Page => "workers";

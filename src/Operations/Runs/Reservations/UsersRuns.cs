@@ -6,6 +6,7 @@ using Masterplan.Activities.Workflows.Hooks;
 using Masterplan.Activities.Workflows.Runbooks;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Catalog;
+using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Activities;
 using Masterplan.Runtime.Activities.Http;
 using Masterplan.Runtime.Activities.Scheduling;
@@ -58,6 +59,9 @@ internal sealed class UsersRuns(
         var line = await WithAncestorsAsync(run, cancellationToken);
         if (line is [.., var root] && Includes(root))
         {
+            if (root.Tags.Count == 0 && IsTriggered(root))
+                await CheckNamesAsync(root, cancellationToken);
+
             // A child that nobody waits for may outlive its root.
             if (line.Count > 1 && Includes(line[0]))
                 await instances.TagAsync(run, cluster);
@@ -68,6 +72,14 @@ internal sealed class UsersRuns(
         if (_recorded.Count >= MostKept)
             _recorded.Clear();
         _recorded[(run, cluster)] = true;
+    }
+
+    /// <summary>The runtime starts the runs of schedules and events itself, so their first step on a cluster makes this check.</summary>
+    private async Task CheckNamesAsync(WorkflowInstance root, CancellationToken token)
+    {
+        var workflow = await services.GetRequiredService<IWorkflowDefinitions>().FindByVersionIdAsync(root.DefinitionVersionId, token);
+        if (workflow is not null)
+            await new WrittenNames(workflow.Document).RequireAsync(RunInput.Of(root).Cluster, services, token);
     }
 
     public string? RefusalOf(ActivityExecutionContext step, Func<string> cluster)

@@ -38,6 +38,7 @@ internal sealed class VersionChecks(IActivityRegistry registry, IWorkflowDefinit
         .. definitions.Warnings(document),
         .. ReferenceChecks.Warnings(document, registry),
         .. MissingSteps.Warnings(new(document)),
+        .. NameWarnings.OfCordons(new(document)),
         .. VerdictNotes.Untested(definitions.Verdicts(document)),
         .. DrawingWarnings(document),
     ];
@@ -46,8 +47,9 @@ internal sealed class VersionChecks(IActivityRegistry registry, IWorkflowDefinit
     public async Task<IReadOnlyList<string>> WarningsAsync(WorkflowDefinition version)
     {
         List<string> warnings = [.. Warnings(version.Document)];
-        if (new WrittenNames(version.Document) is { IsEmpty: false } names)
-            warnings.AddRange(names.Faults(await clusters.ListAsync(), ofRun: null));
+        var known = await clusters.ListAsync();
+        warnings.AddRange(new WrittenNames(version.Document).Faults(known, ofRun: null));
+        warnings.AddRange(NameWarnings.OfPools(new(version.Document), known));
         if (WorkflowCalls.HasCalls(version.Document))
         {
             var published = await definitions.ListAsync(VersionOptions.Published);

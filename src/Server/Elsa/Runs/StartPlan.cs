@@ -31,7 +31,13 @@ internal sealed record StartPlan(IReadOnlyList<string> Lines, bool WouldStop, st
     }
 
     private static StartPlan Of(List<RunPreview> plans, PlanOutline outline) => new(
-        [.. plans.SelectMany(plan => PlanText.Lines(plan, isVerbose: false))],
+        [.. plans.SelectMany(LinesOf)],
         plans.Exists(plan => plan.Obstacles.Count > 0),
         outline.Digest);
+
+    private static IEnumerable<string> LinesOf(RunPreview plan)
+    {
+        var lines = PlanText.Lines(plan, isVerbose: true);
+        return plan.Cluster.Length == 0 ? lines : lines.Prepend($"For cluster '{plan.Cluster}':");
+    }
 }

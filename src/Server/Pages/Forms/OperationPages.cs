@@ -109,7 +109,7 @@ internal static class OperationPages
             var view = new FormView(new(name, operation.Label), [.. fields.Select(field => Filled(field, posted))], faults)
             {
                 Manual = ManualTopics.Operations.GetValueOrDefault(operation.Id),
-                About = operation.Summary,
+                About = operation.SummaryOfForm,
             };
             if (view.Fields.FirstOrDefault(field => field.Kind == FieldKind.Spec) is not { } spec)
                 return Show(view);

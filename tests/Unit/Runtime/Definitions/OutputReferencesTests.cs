@@ -43,7 +43,7 @@ public sealed class OutputReferencesTests
 
     [Theory]
     [InlineData("${output:Pod.Result}", "The workflow has no step 'Pod'. Earlier steps with outputs: Pods.")]
-    [InlineData("${output:Pods.Objects}", "The step has no output 'Objects'. Its outputs: Result.")]
+    [InlineData("${output:Pods.Objects}", "That step has no output 'Objects'. Its outputs: Result.")]
     [InlineData("${output:Later.Result}", "The step 'Later' does not run before this step.")]
     [InlineData("${output:Beside.Result}", "The step 'Beside' does not run before this step.")]
     [InlineData("${output:Twin.Result}", "Several steps are called 'Twin'. Use one of their names: Later, Beside.")]

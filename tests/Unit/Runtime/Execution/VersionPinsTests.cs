@@ -49,8 +49,8 @@ public sealed class VersionPinsTests
         runtime.Lines.ShouldBe(["corrected", "new"]);
     }
 
-    private static Task PublishAsync(TestRuntime runtime, string id, JsonObject step) =>
-        runtime.Definitions.ImportAsync(Definition(id, Sequence(step)).ToJsonString(), Token);
+    private static async Task PublishAsync(TestRuntime runtime, string id, JsonObject step) =>
+        await runtime.Definitions.ImportAsync(Definition(id, Sequence(step)).ToJsonString(), Token);
 
     private static JsonObject Call(string type, string workflow)
     {

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using CsCheck;
+using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Json;
 
@@ -35,7 +36,7 @@ public sealed class DurationTextTests
         var document = JsonNode.Parse($$"""{"root": {"timeSpan": {"typeName": "TimeSpan", "expression": {"type": "Literal", "value": "{{text}}"} } } }""");
 
         Values.To<TimeSpan>(text).ShouldBe(TimeSpan.FromMinutes(minutes));
-        AmbiguousDurations.In(new(document!.AsObject())).ShouldHaveSingleItem().Path.ShouldBe("root.timeSpan.expression.value");
+        AmbiguousDurations.In(new(document!.AsObject()), new Dictionary<string, ActivityDescriptor>()).ShouldHaveSingleItem().Path.ShouldBe("root.timeSpan.expression.value");
     }
 
     [Fact]

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json.Nodes;
 using Masterplan.Host.Tests.Operations.Access;
 using Masterplan.Operations.Access;
+using Masterplan.Runtime.Authoring.State;
 using Masterplan.Runtime.Definitions;
 using Microsoft.Extensions.DependencyInjection;
 using static Masterplan.Host.Tests.Server.Api.EndpointFlow;
@@ -75,6 +76,22 @@ public sealed class VersionChecksTests(TwoClusters fixture) : IClassFixture<TwoC
     }
 
     [Fact]
+    public async Task Run_of_an_event_stops_at_its_first_step_if_a_later_one_has_a_misspelt_name()
+    {
+        var trigger = Activity("Elsa.Event", "on", ("eventName", Literal(_id)));
+        trigger["customProperties"] = new JsonObject { ["canStartWorkflow"] = true };
+        var workflow = await fixture.PublishAsync(trigger, Cordon("first", "staging", "worker-1"), Cordon("second", "staging", "wroker-2"));
+
+        await PostAsync($"/elsa/api/events/{_id}/trigger", "{}");
+
+        IReadOnlyList<Incident> incidents = [];
+        await TwoClusters.UntilAsync(async () => (await fixture.Runs.ListAsync(new() { DefinitionId = workflow }, Token)).Items is [var run]
+            && (incidents = await fixture.Runs.IncidentsAsync(run.Id, cancellationToken: Token)).Count > 0);
+        incidents[0].ActivityId.ShouldBe("first");
+        incidents[0].Message.ShouldContain("names node 'wroker-2'");
+    }
+
+    [Fact]
     public async Task Editor_reads_the_warnings_before_the_version_is_live()
     {
         var body = Save(_id, null, Cordon("first", "stagin", "worker-1"));
@@ -84,6 +101,27 @@ public sealed class VersionChecksTests(TwoClusters fixture) : IClassFixture<TwoC
 
         (await PostAsync(Path, body)).ShouldBe(HttpStatusCode.OK, "which does not exist");
         (await Definitions.FindAsync(_id, VersionOptions.Published, Token)).ShouldNotBeNull();
+    }
+
+    [Theory]
+    [InlineData("SetPoolSize pool=workers workers=2", "names pool 'workers', which does not exist")]
+    [InlineData("SetPoolSize pool=worker workers=2", null)]
+    [InlineData("CordonNode node=prod-wroker-1", "which none of your clusters can have")]
+    [InlineData("DrainNode node=worker-1|UncordonNode node=worker-2", "no step uncordons that node")]
+    [InlineData("DrainNode node=worker-1|UncordonNode node=prod-worker-1", null)]
+    [InlineData("WaitForApproval subject=Go? expires=4", "has no unit")]
+    public async Task Typical_mistake_is_named_before_the_version_is_live(string steps, string? message)
+    {
+        var body = JsonNode.Parse(Save(_id, null, [.. steps.Split('|').Select(text => text.Split(' ')).Select(Step)]))!;
+        body["model"]!["inputs"] = JsonNode.Parse("""[{"name": "Cluster", "type": "String"}]""");
+
+        var answer = await PostAsync($"{Path}?warnings=refuse", body.ToJsonString());
+
+        answer.Status.ShouldBe(message is null ? HttpStatusCode.OK : HttpStatusCode.BadRequest, answer.Text);
+        answer.Text.Replace("\\u0027", "'").ShouldContain(message ?? "");
+
+        static JsonObject Step(string[] words) => Activity(
+            $"Masterplan.{words[0]}", words[0], [.. words[1..].Select(word => (word.Split('=')[0], (JsonNode?)Literal(word.Split('=')[1])))]);
     }
 
     private static JsonObject Cordon(string id, string cluster, string node) =>
