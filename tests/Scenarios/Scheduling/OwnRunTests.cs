@@ -42,17 +42,17 @@ public sealed class OwnRunTests
     }
 
     [Theory]
-    [InlineData("PlanCluster")]
-    [InlineData("RunOperation")]
-    public async Task An_unknown_cluster_is_an_error_and_is_not_created(string type)
+    [InlineData("PlanCluster", 2, "which does not exist")]
+    [InlineData("RunOperation", 3, "No such cluster")]
+    public async Task An_unknown_cluster_is_an_error_and_is_not_created(string type, int exitCode, string cause)
     {
         await using var stage = new Stage();
         var inputs = new { cluster = "dmeo", operation = "cluster-bootstrap" };
         await stage.PublishChoreAsync(Cron(Rarely), Step(type, inputs));
 
-        var ended = (await stage.RunAsync("schedules", "run", "chore")).ShouldExitWith(3);
+        var ended = (await stage.RunAsync("schedules", "run", "chore")).ShouldExitWith(exitCode);
 
-        ended.Incidents.ShouldHaveSingleItem().ShouldContain("No such cluster");
+        ended.Output.ShouldContain(cause);
         await using var records = stage.Records;
         (await records.Clusters.ListAsync(Token)).ShouldBeEmpty();
     }

@@ -32,7 +32,7 @@ public sealed class EditedWorkflowTests(Chromium chromium) : BrowserTests
 
         await page.GotoAsync("/");
         await window.ShootAsync("edited-workflow-notice");
-        await page.ClickAsync(".notice a");
+        await page.ClickAsync(".notice a:visible");
         await page.WaitForSelectorAsync(".difference");
         await window.OnEachScreenAsync(width => window.ShootAsync($"edited-{workflow}-difference-{width}"));
         var parts = await page.Locator(".difference th[colspan]").AllInnerTextsAsync();

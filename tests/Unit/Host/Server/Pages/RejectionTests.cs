@@ -52,7 +52,7 @@ public sealed class RejectionTests
         var form = Regex.Match(page, $"href=\"([^\"]+)\">{choice}<").Groups[1].Value;
         if (choice == "Continue")
         {
-            (await server.PageAsync(form, AccessRole.Operator)).ShouldContain("version=\"v1.36.9\" selected");
+            (await server.PageAsync(form, AccessRole.Operator)).ShouldContain("value=\"v1.36.9\" selected");
             await DecideAsync(server, await StartAsync(server, form, ("version", "v1.36.9")), "approve");
         }
         else
