@@ -57,7 +57,7 @@ public sealed class FirstWorkflowPictureTests(Chromium chromium) : BrowserTests
         (await page.InnerTextAsync("dialog:has-text('Start this plan?') pre")).ShouldContain(cluster);
         await page.ScreenshotAsync(new() { Path = Tests.Support.Repository.PathOf("artifacts", "screenshots", "designer-plan.png") });
         var answer = await page.RunAndWaitForResponseAsync(
-            () => page.ClickAsync("dialog button[value=start]"), response => response.Url.EndsWith("/execute", StringComparison.Ordinal));
+            () => page.ClickAsync("dialog button[value=start]"), response => response.Url.Contains("/execute", StringComparison.Ordinal));
         return (await answer.HeaderValueAsync("x-elsa-workflow-instance-id")).ShouldNotBeNull();
     }
 

@@ -87,7 +87,7 @@ internal sealed class ClusterWatch(ClusterRegistry registry, ClusterStatusReader
             return looking.IsCompletedSuccessfully ? await looking : seen;
         }
 
-        /// <summary>An earlier look shows what the run has mended or added as missing, so the run's end outdates it.</summary>
+        /// <summary>An earlier look lacks what the run has repaired or added, so the run's end outdates it.</summary>
         public void NoteEndedRun(string? run)
         {
             lock (_lock)

@@ -8,7 +8,7 @@ using Masterplan.Server.Elsa.Definitions.Warnings;
 
 namespace Masterplan.Server.Elsa.Definitions;
 
-/// <summary>What a person is told about a new version of a workflow, whether it comes from Studio, the API or a file.</summary>
+/// <summary>The faults and warnings of a new version of a workflow, whether it comes from Studio, the API or a file.</summary>
 internal sealed class VersionChecks(IActivityRegistry registry, IWorkflowDefinitions definitions, Release release, ClusterRegistry clusters)
 {
     /// <summary>Mistakes beyond those that the runtime refuses. A stored version that has them still runs.</summary>
