@@ -1,6 +1,5 @@
 using Masterplan.Runtime.Store;
 using Microsoft.AspNetCore.Authorization;
-using Microsoft.AspNetCore.Routing;
 
 namespace Masterplan.Operations.Access;
 

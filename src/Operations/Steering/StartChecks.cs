@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Masterplan.Activities.Backups;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Safeguards.Reservations;
@@ -14,7 +13,6 @@ using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Json;
 using Masterplan.Runtime.Runs;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Operations.Steering;
 

@@ -4,7 +4,6 @@ using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
-using Masterplan.Runtime.Json;
 
 namespace Masterplan.Operations.Workflows;
 

@@ -50,6 +50,7 @@ public sealed class AccessibilityTests(Chromium chromium) : BrowserTests
         await CheckAsync(window, "/runs/none", "not-found");
         await CheckAsync(window, "/api", "api");
         await CheckAsync(window, "/audit", "audit");
+        await CheckAsync(window, "/account", "account");
         await CheckAsync(window, "/studio/workflows/definitions", "definitions", "elsa-workflow-definition-list table tbody tr");
         await window.Page.Context.ClearCookiesAsync();
         await CheckAsync(window, "/login", "login");

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Masterplan.Operations.Access;
-using Masterplan.Runtime.Definitions;
 using Microsoft.Playwright;
 
 namespace Masterplan.Browser;

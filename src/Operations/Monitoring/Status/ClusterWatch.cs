@@ -1,6 +1,5 @@
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Operations.Catalog;
-using Masterplan.Operations.Runs;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Runs;
 

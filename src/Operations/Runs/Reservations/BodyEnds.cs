@@ -1,4 +1,3 @@
-using k8s.Models;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Safeguards.Cleanup;
 using Masterplan.Activities.Safeguards.Reservations;

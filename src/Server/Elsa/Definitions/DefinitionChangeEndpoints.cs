@@ -156,9 +156,15 @@ internal static class DefinitionChangeEndpoints
 
     /// <summary>Callers return to the earlier version at once. A workflow that is not published only gets a draft.</summary>
     private static async Task<IResult> RevertAsync(string definitionId, int version, HttpResponse response,
-        IWorkflowDefinitions definitions, IDefinitionCatalog catalog, CancellationToken cancellationToken)
+        IWorkflowDefinitions definitions, IDefinitionCatalog catalog, VersionChecks checks, CancellationToken cancellationToken)
     {
         var isLive = await definitions.FindAsync(definitionId, VersionOptions.Published, cancellationToken) is not null;
+        var earlier = await definitions.FindAsync(definitionId, VersionOptions.Number(version), cancellationToken);
+
+        // The history also has drafts, which nothing has checked.
+        if (isLive && earlier is not null)
+            checks.Require(earlier);
+
         var draft = await definitions.RevertAsync(definitionId, version, cancellationToken);
         if (isLive)
             await definitions.PublishAsync(definitionId, CancellationToken.None);

@@ -1,9 +1,7 @@
-using Masterplan.Operations.Clusters.Runbooks;
 using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Definitions;
-using Masterplan.Server.Elsa.Definitions.Warnings;
 using Masterplan.Server.Elsa.Descriptors;
 using Masterplan.Server.Elsa.Requests;
 

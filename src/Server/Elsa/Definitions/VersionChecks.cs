@@ -3,7 +3,6 @@ using Masterplan.Operations.Clusters.Runbooks;
 using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Authoring.Verdicts;
 using Masterplan.Runtime.Definitions;
-using Masterplan.Runtime.Json;
 using Masterplan.Server.Elsa.Definitions.Warnings;
 
 namespace Masterplan.Server.Elsa.Definitions;

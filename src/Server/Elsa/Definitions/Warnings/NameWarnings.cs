@@ -1,7 +1,6 @@
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.Drains;
-using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Authoring.Verdicts;
 

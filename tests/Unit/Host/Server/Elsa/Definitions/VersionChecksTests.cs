@@ -50,6 +50,18 @@ public sealed class VersionChecksTests(TwoClusters fixture) : IClassFixture<TwoC
     }
 
     [Fact]
+    public async Task Return_to_an_earlier_draft_with_a_mistake_changes_nothing()
+    {
+        await Definitions.SaveAsync(Drawing("stray step")["model"]!.DeepClone().AsObject(), Token);
+        await Definitions.SaveAsNewAsync(JsonNode.Parse(Save(_id, null, Activity("Elsa.End", "end")))!["model"]!.DeepClone().AsObject());
+        await Definitions.PublishAsync(_id, Token);
+
+        (await PostAsync($"{Path}/{_id}/revert/1", "{}")).ShouldBe(HttpStatusCode.BadRequest, Errors["stray step"]);
+
+        (await Definitions.FindAsync(_id, VersionOptions.Latest, Token))!.Version.ShouldBe(2);
+    }
+
+    [Fact]
     public async Task Stored_version_with_a_stray_step_keeps_running()
     {
         await Definitions.ImportAsync(Drawing("stray step")["model"]!.ToJsonString(), Token);
