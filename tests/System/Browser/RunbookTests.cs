@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Operations.Access;
-using Masterplan.Operations.Plans;
 using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Definitions;
 using Masterplan.Server.Elsa.Definitions;

@@ -2,7 +2,6 @@ using System.Net;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Host.Tests.Operations.Runs.Webhooks;
 using Masterplan.Operations.Access;
-using Masterplan.Operations.Plans;
 using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Definitions;
