@@ -87,9 +87,6 @@ internal sealed partial class RunbookChecks(JsonObject document, JsonObject step
             yield return $"'{input.DisplayName}' is '{text}', but must be one of {allowed}.";
         }
 
-        if (input.Type == typeof(TimeSpan) && text.All(char.IsAsciiDigit) && $"{value!["typeName"]}" != "TimeSpan")
-            yield return $"The duration '{text}' has no unit. Write it as 90s, 1h30m or 2d.";
-
         foreach (var fault in ReferenceChecks.Reference().Matches(text).Select(one => OfReference(one, input)).OfType<string>())
             yield return fault;
     }

@@ -17,12 +17,10 @@ internal static class PublishingChecks
         var drawing = new WorkflowDrawing(document);
         var kinds = graph.OwnNodes.DistinctBy(node => node.Activity.Id).ToDictionary(node => node.Activity.Id, node => node.Descriptor);
         var faults = AmbiguousDurations.In(drawing, kinds).ToList();
-        var ofDurations = faults.Select(fault => fault.Message).ToHashSet();
         faults.AddRange(new UnknownVariables(drawing).Faults);
 
         faults.AddRange(
             from fault in options.DocumentCheck?.Invoke(document, kinds) ?? []
-            where !ofDurations.Contains(fault.Reason)
             select new DefinitionFault(ActivityPath.Of(fault.Step), fault.Reason));
         faults.AddRange(
             from callCheck in options.CallChecks
