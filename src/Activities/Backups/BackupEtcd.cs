@@ -70,8 +70,7 @@ public sealed class BackupEtcd : ClusterActivity, IPreviewed, IMayFail
         if (taken is null)
             return await SaveEtcdAsync(scope, runs);
 
-        await VolumeBackup.FinishAsync(scope, taken);
-        return Progress.Done;
+        return await VolumeBackup.FinishAsync(scope, taken);
     }
 
     /// <summary>A restore or a recovery must not make its half-built cluster the newest backup.</summary>

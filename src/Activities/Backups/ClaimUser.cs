@@ -3,6 +3,7 @@ using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Backups;
 
@@ -33,32 +34,41 @@ internal sealed class ClaimUser(JsonObject pod)
         return users;
     }
 
-    /// <summary>Runs the claims' commands, and flushes their volumes. Returns the first problem.</summary>
-    public async Task<string?> PrepareAsync(ClusterScope scope, IReadOnlyList<BoundClaim> claims)
+    /// <summary>Runs the claims' commands, and flushes their volumes. False while the pod's node may still answer again.</summary>
+    public async Task<bool> TryPrepareAsync(ClusterScope scope, IReadOnlyList<BoundClaim> claims, SnapshotState state)
     {
-        // A retry repeats no command that has ended.
-        var pending = new Queue<BoundClaim>(claims.DistinctBy(one => one.Entry).Where(one => one.Entry!.Command.Count > 0));
-        string? problem = null;
+        var first = state.Of(claims[0]);
+        if (first.IsPrepared)
+            return true;
+
+        var silence = new StepTimer(scope.Context, $"SilentSince {claims[0]}");
         try
         {
-            await SnapshotRetries.RunAsync(scope, progress: () => pending.Count, async () =>
+            await using var node = await scope.OpenAsync(pod.String("spec.nodeName"));
+            foreach (var claim in claims.DistinctBy(one => one.Entry).Where(one => one.Entry!.Command.Count > 0))
             {
-                await using var node = await scope.OpenAsync(pod.String("spec.nodeName"));
-                while (problem is null && pending.Count > 0)
-                {
-                    problem = await RunCommandAsync(node, pending.Peek(), scope.CancellationToken);
-                    pending.Dequeue();
-                }
+                if (first.Problem is not null || state.Of(claim).HasCommandEnded)
+                    continue;
 
-                foreach (var claim in claims)
-                    await node.MustRunAsync(FlushOf(claim) with { Limit = Limit }, scope.CancellationToken);
-            });
-            return problem;
+                first.Problem = await RunCommandAsync(node, claim, scope.CancellationToken);
+                state.Of(claim).HasCommandEnded = true;
+                silence.Reset();
+            }
+
+            foreach (var claim in claims)
+                await node.MustRunAsync(FlushOf(claim) with { Limit = Limit }, scope.CancellationToken);
         }
         catch (NodeException fault)
         {
-            return fault.Message;
+            if (fault.IsTransient && silence.Measure() < VolumeBackup.PatienceWithFaults)
+                return false;
+
+            first.Problem = fault.Message;
         }
+
+        foreach (var own in claims.Select(state.Of))
+            (own.IsPrepared, own.Problem) = (true, first.Problem);
+        return true;
     }
 
     private async Task<string?> RunCommandAsync(INode node, BoundClaim claim, CancellationToken token)

@@ -3,166 +3,125 @@ using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale;
 using Masterplan.Exoscale.Operations;
 
 namespace Masterplan.Activities.Backups;
 
-/// <summary>Takes the snapshots of one backup, and deletes those of expired ones.</summary>
-internal sealed class SnapshotSet(ClusterScope scope, string backup, List<BoundClaim> claims)
+/// <summary>Takes the snapshots of one backup. Each attempt looks at the cloud, and orders those that are missing.</summary>
+internal sealed class SnapshotSet(ClusterScope scope, string backup, SnapshotState state)
 {
-    private const int Rounds = 3;
+    private const int MostOrders = 3;
     private const int AtOnce = 16;
+    private const string UnderWay = "Snapshots of the volumes are being taken";
+
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
 
-    private readonly ConcurrentDictionary<BoundClaim, string?> _preparations = new();
-    private readonly ConcurrentDictionary<BoundClaim, string> _refusals = new();
-    private ILookup<Guid, BackupSnapshot>? _seen;
-    private int _progress;
-
-    /// <summary>Grows with each preparation, each accepted order, and each look at snapshots that are still under way.</summary>
-    public int Progress => _progress;
-
-    public bool HasClaims => claims.Count > 0;
+    private readonly StepTimer _sinceOrders = new(scope.Context, "SnapshotsOrderedAt");
 
     private CancellationToken Token => scope.CancellationToken;
 
-    /// <summary>A snapshot counts only if the cloud has listed it as complete.</summary>
-    public List<SavedVolume> Results(string? interruption) => claims.ConvertAll(claim =>
-        SeenOf(claim).FirstOrDefault(snapshot => snapshot.IsReady) is { } ready
-            ? new SavedVolume($"{claim}", ready.InCloud.Id, ready.IsPrepared ? null : WhyUnprepared(claim))
-            : new SavedVolume($"{claim}", null, _refusals.GetValueOrDefault(claim) ?? interruption));
+    private bool HasRunningOrders => state.Claims.Values.Any(claim => claim.Operation is not null);
 
-    public async Task TakeAsync(KubernetesApi api)
+    /// <summary>Done once the cloud's operations for the last orders have ended.</summary>
+    public async Task<Progress> WaitForOrdersAsync()
     {
+        await EachAsync(state.Claims.Where(claim => claim.Value.Operation is not null), claim => FollowAsync(claim.Key, claim.Value));
+        return HasRunningOrders ? Wait(OperationPolling.Delay(_sinceOrders.Measure())) : Progress.Done;
+    }
+
+    public async Task<Progress> TakeAsync(KubernetesApi api, List<BoundClaim> claims)
+    {
+        // The answer to an order may have been lost, so only the cloud's list counts.
+        var listed = await BackupSnapshot.ListAsync(scope);
+        var current = listed.Where(snapshot => snapshot.Backup == backup && !snapshot.HasFailed).ToLookup(snapshot => snapshot.Volume);
+        state.Seen = claims.ConvertAll(claim => ResultOf(claim, current[claim.CloudId!.Value]));
+        if (current.SelectMany(snapshots => snapshots).Any(snapshot => !snapshot.IsReady))
+            return Wait(Pause);
+
+        var missing = claims.FindAll(claim => !current.Contains(claim.CloudId!.Value) && state.Of(claim).Orders < MostOrders);
+        if (missing.Count == 0)
+            return Progress.Done;
+
+        var earlierOrders = missing.Max(claim => state.Of(claim).Orders);
+        if (earlierOrders > 0 && !state.HasPaused)
+        {
+            state.HasPaused = true;
+            return Wait(Pause * earlierOrders);
+        }
+
+        return await OrderAllAsync(api, missing);
+    }
+
+    private static Progress Wait(TimeSpan delay) => Progress.NotYet(new Cause.CloudRefuses(), UnderWay, delay);
+
+    private SavedVolume ResultOf(BoundClaim claim, IEnumerable<BackupSnapshot> snapshots)
+    {
+        if (snapshots.FirstOrDefault(snapshot => snapshot.IsReady) is not { } ready)
+            return new($"{claim}");
+        if (ready.IsPrepared)
+            return new($"{claim}", ready.InCloud.Id);
+
+        return new($"{claim}", ready.InCloud.Id, state.Of(claim).Problem ?? "Its command or flush failed before the host restarted.");
+    }
+
+    /// <summary>The volumes of one pod get their snapshots together.</summary>
+    private async Task<Progress> OrderAllAsync(KubernetesApi api, List<BoundClaim> missing)
+    {
+        state.HasPaused = false;
+        _sinceOrders.Restart();
         var users = await ClaimUser.ListAsync(api, Token);
-        var missing = await MissingAsync();
-        for (var round = 0; round < Rounds && missing.Count > 0; round++)
+        var groups = missing.GroupBy(claim => users.GetValueOrDefault($"{claim}") ?? (object)claim);
+        await EachAsync(groups, async group =>
         {
-            await Task.Delay(scope.Tempo.ToReal(Pause * round), scope.Clock, Token);
+            var isPrepared = group.Key is not ClaimUser user || await user.TryPrepareAsync(scope, [.. group], state);
+            if (isPrepared)
+                await Task.WhenAll(group.Select(OrderAsync));
+        });
 
-            // The volumes of one pod get their snapshots together.
-            var groups = missing.GroupBy(claim => users.GetValueOrDefault($"{claim}") ?? (object)claim);
-            await EachAsync(groups, group => TakeAsync(group.Key as ClaimUser, [.. group]));
-            missing = await MissingAsync();
-        }
-    }
-
-    /// <summary>Returns whether snapshots or retained volumes are left.</summary>
-    public async Task<bool> PruneAsync(KubernetesApi api)
-    {
-        var volumes = await api.ItemsAsync(BoundClaim.Volumes, Token);
-        var backups = await scope.Service<EtcdBackups>().ListAsync(scope.Cluster, Token);
-        var covered = claims.Select(claim => claim.CloudId).ToHashSet();
-        var atStake = BoundClaim.CloudIdsOf(volumes.Where(VolumeRetention.IsMarked)).FindAll(id => !covered.Contains(id));
-        var all = await CloudLists.SnapshotsAsync(scope, await KnownSnapshotsAsync(atStake, backups));
-
-        var full = backups.Where(one => !one.IsInterim).Select(one => one.Id);
-        var pruning = new SnapshotPruning([.. full], scope.Plan.Spec.Backup.Keep) { InUse = await BackupUses.ListAsync(scope) };
-        var own = BackupSnapshot.Among(scope.Plan, all);
-        var others = all
-            .Where(snapshot => BackupSnapshot.Parse(scope.Plan, snapshot) is null)
-            .ToLookup(snapshot => snapshot.BlockStorageVolume?.Id);
-        var surplus = own.GroupBy(snapshot => snapshot.Volume)
-            .SelectMany(set => pruning.Surplus([.. set], others[set.Key].Count(), covered.Contains(set.Key)))
-            .ToList();
-        await EachAsync(surplus, DeleteAsync);
-
-        var needed = own.Except(surplus).Select(snapshot => (Guid?)snapshot.Volume).Union(covered).ToHashSet();
-        var retained = volumes.Where(VolumeRetention.IsMarked).ToLookup(IsNeeded);
-        foreach (var volume in retained[false])
-            await VolumeRetention.EndAsync(scope, api, volume);
-
-        return needed.Count > 0 || retained.Contains(true);
-
-        bool IsNeeded(JsonObject volume) =>
-            BoundClaim.CloudIdOf(volume) is var id && (needed.Contains(id) || others.Contains(id));
-    }
-
-    /// <summary>The snapshots that the backups have recorded, and those that the volumes name themselves.</summary>
-    private async Task<IEnumerable<Guid>> KnownSnapshotsAsync(List<Guid> volumes, IReadOnlyList<EtcdBackup> backups)
-    {
-        if (volumes.Count == 0)
-            return [];
-
-        var inCloud = await CloudLists.VolumesAsync(scope, volumes);
-        var named = inCloud.IntersectBy(volumes, volume => volume.Id).SelectMany(volume => volume.SnapshotIds);
-        return named.Union(backups.SelectMany(one => volumes.SelectMany(one.SnapshotsOf)));
-    }
-
-    private string WhyUnprepared(BoundClaim claim) =>
-        _preparations.GetValueOrDefault(claim) ?? "Its command or flush failed before the host restarted.";
-
-    private IEnumerable<BackupSnapshot> SeenOf(BoundClaim claim) => _seen?[claim.CloudId!.Value] ?? [];
-
-    /// <summary>Waits for the snapshots under way. The answer to their order may have been lost.</summary>
-    private async Task<List<BoundClaim>> MissingAsync()
-    {
-        while (true)
-        {
-            var listed = await BackupSnapshot.ListAsync(scope);
-            var current = listed.FindAll(snapshot => snapshot.Backup == backup && !snapshot.HasFailed);
-            _seen = current.ToLookup(snapshot => snapshot.Volume);
-            if (current.TrueForAll(snapshot => snapshot.IsReady))
-                return claims.FindAll(claim => !SeenOf(claim).Any());
-
-            Interlocked.Increment(ref _progress);
-            await Task.Delay(scope.Tempo.ToReal(Pause), scope.Clock, Token);
-        }
-    }
-
-    private async Task TakeAsync(ClaimUser? user, List<BoundClaim> ofUser)
-    {
-        if (user is not null && !_preparations.ContainsKey(ofUser[0]))
-        {
-            var problem = await user.PrepareAsync(scope, ofUser);
-            ofUser.ForEach(claim => _preparations[claim] = problem);
-            Interlocked.Increment(ref _progress);
-        }
-
-        await Task.WhenAll(ofUser.Select(OrderAsync));
+        return Wait(HasRunningOrders ? OperationPolling.Delay(TimeSpan.Zero) : VolumeBackup.PauseAfterFault);
     }
 
     private async Task OrderAsync(BoundClaim claim)
     {
-        var volume = claim.CloudId!.Value;
-        var isPrepared = _preparations.GetValueOrDefault(claim) is null;
-        var name = BackupSnapshot.NameOf(scope.Plan, backup, volume, isPrepared);
+        var (volume, own) = (claim.CloudId!.Value, state.Of(claim));
+        var name = BackupSnapshot.NameOf(scope.Plan, backup, volume, own.Problem is null);
         try
         {
-            await ChangeAsync(
-                VolumeBackup.Taking(claim),
-                () => scope.Cloud.BlockStorage.CreateSnapshotAsync(volume, name, Token));
-            Interlocked.Increment(ref _progress);
+            var operation = await scope.ChangeAsync(
+                [VolumeBackup.Taking($"{claim}")], () => scope.Cloud.BlockStorage.CreateSnapshotAsync(volume, name, Token));
+            own.Operation = operation.Id;
         }
         catch (ExoscaleException refusal)
         {
-            _refusals[claim] = refusal.Message;
+            own.Refusal = refusal.Message;
         }
+
+        own.Orders++;
     }
 
-    private async Task DeleteAsync(BackupSnapshot snapshot)
+    private async Task FollowAsync(string claim, ClaimState own)
     {
         try
         {
-            await ChangeAsync(
-                Change.Of(Verbs.Delete, Subjects.Snapshot, snapshot.InCloud.Name),
-                () => scope.Cloud.BlockStorage.DeleteSnapshotAsync(snapshot.InCloud.Id, Token));
-        }
-        catch (ExoscaleException gone) when (gone.Kind == ExoscaleErrorKind.NotFound)
-        {
-            // Another backup was faster.
-        }
-    }
+            var operation = await scope.Cloud.Operations.GetAsync(own.Operation!.Value, Token);
+            if (operation.State is OperationState.Pending or OperationState.Unknown)
+                return;
 
-    private async Task ChangeAsync(Change change, Func<Task<Operation>> begin)
-    {
-        var waiter = new OperationWaiter(scope.Cloud.Operations, scope.Clock, scope.Tempo.Speed);
-        await waiter.WaitAsync(await scope.ChangeAsync([change], begin), change.What, atMost: null, Token);
+            operation.EnsureSuccess(VolumeBackup.Taking(claim).What);
+        }
+        catch (ExoscaleException refusal)
+        {
+            // If only the answer is missing, the cloud's list shows the snapshot.
+            own.Refusal = refusal.Message;
+        }
+
+        own.Operation = null;
     }
 
     /// <summary>One failure stops no other item.</summary>
-    private static async Task EachAsync<T>(IEnumerable<T> items, Func<T, Task> act)
+    public static async Task EachAsync<T>(IEnumerable<T> items, Func<T, Task> act)
     {
         using var turns = new SemaphoreSlim(AtOnce);
         await Task.WhenAll(items.Select(async item =>

@@ -11,12 +11,18 @@ namespace Masterplan.Activities.Backups;
 /// <summary>The volumes' part of a backup. Its faults are recorded, and never fail the part of etcd.</summary>
 internal static class VolumeBackup
 {
+    public const string TookTooLong = "The snapshots took too long.";
+
+    /// <summary>How long transient faults are retried without progress. The step's own retries would end in an incident.</summary>
+    public static readonly TimeSpan PatienceWithFaults = TimeSpan.FromMinutes(2);
+    public static readonly TimeSpan PauseAfterFault = TimeSpan.FromSeconds(5);
+
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(30);
 
     /// <summary>For a step that saves etcd and then the volumes. A shorter attempt would end before the volumes' own time.</summary>
     public static TimeSpan AttemptTimeout => 2 * Patience;
 
-    public static Change Taking(BoundClaim claim) => Change.Of(Verbs.Take, Subjects.Snapshot, $"{claim}");
+    public static Change Taking(string claim) => Change.Of(Verbs.Take, Subjects.Snapshot, claim);
 
     /// <summary>
     /// Precedes the snapshot of etcd, so that a restore keeps the volumes retained.
@@ -39,37 +45,29 @@ internal static class VolumeBackup
         return due;
     }
 
-    public static async Task FinishAsync(ClusterScope scope, string id)
+    /// <summary>Done once the backup has the result of each volume, which may be a problem.</summary>
+    public static async Task<Progress> FinishAsync(ClusterScope scope, string id)
     {
         var backups = scope.Service<EtcdBackups>();
         var all = await backups.ListAsync(scope.Cluster, scope.CancellationToken);
         if (all.FirstOrDefault(one => one.Id == id) is not { Volumes: { } due } backup)
-            return;
+            return Progress.Done;
 
-        using var late = new CancellationTokenSource(Patience, scope.Clock);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(late.Token, scope.CancellationToken);
-        var limited = new ClusterScope(scope.Context, scope.Plan, limit.Token);
-        SnapshotSet? set = null;
-        var isInUse = true;
-        var fault = await TryAsync(scope, () => SnapshotRetries.RunAsync(limited, progress: () => set?.Progress ?? 0, async () =>
+        var work = new VolumeWork(scope, id, scope.Context.Get(SnapshotState.Property) ?? new());
+        var progress = await work.AdvanceAsync(Patience);
+        scope.Context.Set(SnapshotState.Property, progress.IsDone ? null : work.State);
+        if (!progress.IsDone)
         {
-            var api = await limited.AnyApiServerAsync();
-            set ??= new(limited, id, await RetainAsync(limited, api));
-            if (set.HasClaims)
-            {
-                await TryAsync(scope, () => set.PruneAsync(api));
-                await set.TakeAsync(api);
-            }
+            DurableActivity.RenewDeadline(scope.Context);
+            return progress;
+        }
 
-            if (await TryAsync(scope, async () => isInUse = await set.PruneAsync(api)) is { } unpruned)
-                scope.Warn($"Old snapshots stay until the next backup. {unpruned}");
-        }));
-
-        var volumes = set?.Results(fault) ?? [.. due.Select(volume => volume with { Problem = fault })];
-        backup = backup with { Snapshots = Attach(isInUse ? volumes : null, backup.Snapshots) };
+        var volumes = work.IsInUse ? work.State.Results(due, work.Fault) : null;
+        backup = backup with { Snapshots = Attach(volumes, backup.Snapshots) };
         await backups.CompleteAsync(scope.Cluster, id, backup.Snapshots, scope.CancellationToken);
         SavedVolume.GapsOf(backup).ForEach(scope.Warn);
         scope.Context.JournalData["Volumes"] = SavedVolume.CountOf(backup);
+        return Progress.Done;
     }
 
     public static List<EtcdSnapshot> Attach(List<SavedVolume>? volumes, IEnumerable<EtcdSnapshot> snapshots) =>
@@ -81,7 +79,7 @@ internal static class VolumeBackup
             return;
 
         var claims = await RetainAsync(scope, api);
-        await scope.ListAsync(claims.ConvertAll(Taking));
+        await scope.ListAsync(claims.ConvertAll(claim => Taking($"{claim}")));
         await DescribeCostAsync(scope);
     }
 
@@ -106,7 +104,7 @@ internal static class VolumeBackup
                 + $"and up to {most:0.00} if all data changes between backups.");
     }
 
-    private static async Task<List<BoundClaim>> RetainAsync(ClusterScope scope, KubernetesApi api)
+    public static async Task<List<BoundClaim>> RetainAsync(ClusterScope scope, KubernetesApi api)
     {
         var claims = await CoveredAsync(scope, api);
         foreach (var claim in claims)
@@ -131,7 +129,7 @@ internal static class VolumeBackup
     }
 
     /// <summary>Returns the fault's message.</summary>
-    private static async Task<string?> TryAsync(ClusterScope scope, Func<Task> work)
+    public static async Task<string?> TryAsync(ClusterScope scope, Func<Task> work)
     {
         try
         {
@@ -140,7 +138,7 @@ internal static class VolumeBackup
         }
         catch (Exception fault) when (fault is not NotYetException && ClusterFaults.IsOfOneCluster(fault, scope.CancellationToken))
         {
-            return fault is OperationCanceledException ? "The snapshots took too long." : fault.Message;
+            return fault is OperationCanceledException ? TookTooLong : fault.Message;
         }
     }
 }

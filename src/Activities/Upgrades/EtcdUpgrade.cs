@@ -16,16 +16,28 @@ namespace Masterplan.Activities.Upgrades;
 internal static class EtcdUpgrade
 {
     private static readonly KubernetesVersion OldestBefore37 = new(3, 6, 11);
+    private static readonly StepProperty<string> BackupProperty = new("BackupBeforeEtcd");
 
     /// <summary>The scope has the stored spec.</summary>
-    public static async Task PrepareAsync(ClusterScope scope, ClusterSpec next)
+    public static async Task<Progress> PrepareAsync(ClusterScope scope, ClusterSpec next)
     {
         if (!await IsDueAsync(scope, scope.Plan.Spec, next))
-            return;
+            return Progress.Done;
 
-        await CheckAsync(scope, scope.Plan.Spec, next);
-        if (await BackupEtcd.TakeAsync(scope, suffix: "", isBeforeRestore: false, triesAll: false) is { } id)
-            await VolumeBackup.FinishAsync(scope, id);
+        var backup = scope.Context.Get(BackupProperty);
+        if (string.IsNullOrEmpty(backup))
+        {
+            await CheckAsync(scope, scope.Plan.Spec, next);
+            backup = await BackupEtcd.TakeAsync(scope, suffix: "", isBeforeRestore: false, triesAll: false);
+        }
+
+        if (backup is null)
+            return Progress.Done;
+
+        // A retry of the step takes a new backup.
+        var volumes = await VolumeBackup.FinishAsync(scope, backup);
+        scope.Context.Set(BackupProperty, volumes.IsDone ? "" : backup);
+        return volumes;
     }
 
     public static async Task<bool> IsDueAsync(ClusterScope scope, ClusterSpec current, ClusterSpec next)

@@ -90,16 +90,10 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
 
         if (AsksForChange(context))
         {
-            var current = known?.ReadSpec().LastKnown;
             var planned = new ClusterScope(context, new ClusterPlan(next.Spec), cancellationToken);
-            await ConfirmOmissionsAsync(planned, current);
-            await BackupLosses.ConfirmSpecAsync(planned, current?.Backup);
-            await PatchLeader.CheckAsync(registry, next.Spec, current, cancellationToken);
-            if (current is not null)
-                await EtcdUpgrade.PrepareAsync(
-                    new(context, new ClusterPlan(current), cancellationToken), next.Spec);
-            foreach (var doubt in SpecWarnings.Of(next.Spec))
-                context.AddExecutionLogEntry("Warning", doubt);
+            var preparation = await PrepareChangeAsync(planned, known?.ReadSpec().LastKnown);
+            if (!preparation.IsDone)
+                return preparation;
         }
 
         await StoreAsync(new(context, new ClusterPlan(next.Spec), cancellationToken), known, next);
@@ -126,6 +120,25 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
     }
 
     private static bool Differs(ClusterSpec? current, ClusterSpec next) => current is null || SpecChanges.Between(current, next).Count > 0;
+
+    /// <summary>The scope has the next spec. The current one is null for a new cluster.</summary>
+    private async Task<Progress> PrepareChangeAsync(ClusterScope planned, ClusterSpec? current)
+    {
+        var (next, token) = (planned.Plan.Spec, planned.CancellationToken);
+        await ConfirmOmissionsAsync(planned, current);
+        await BackupLosses.ConfirmSpecAsync(planned, current?.Backup);
+        await PatchLeader.CheckAsync(planned.Registry, next, current, token);
+        if (current is not null)
+        {
+            var backup = await EtcdUpgrade.PrepareAsync(new(planned.Context, new ClusterPlan(current), token), next);
+            if (!backup.IsDone)
+                return backup;
+        }
+
+        foreach (var doubt in SpecWarnings.Of(next))
+            planned.Warn(doubt);
+        return Progress.Done;
+    }
 
     /// <summary>A step that asks for no change must keep the spec that the preview has by now.</summary>
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
