@@ -52,7 +52,11 @@ public static class StepChanges
         /// <param name="waiting">What people read meanwhile, such as "The inventory does not list the node yet".</param>
         /// <param name="condition">Once it has held, it is not asked again.</param>
         public Task WaitUntilAsync(string waiting, Func<Task<bool>> condition) => scope.Own.OnceAsync(waiting, async shown =>
-            scope.Preview is not null || await condition() ? "" : throw new NotYetException(shown));
+        {
+            var lasts = await scope.ObserveAsync(async () => !await condition());
+            scope.PostponeWhile(lasts, shown);
+            return "";
+        });
     }
 
     private static void EnsureSuccess(HttpResponseMessage response, string what)

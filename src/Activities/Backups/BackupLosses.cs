@@ -20,7 +20,7 @@ internal static class BackupLosses
         {
             var hasVolumes = retention.Local.Any(backup => backup.Id == id && backup.Volumes is [_, ..]);
             var volumes = hasVolumes ? ", with the snapshots of its volumes" : "";
-            scope.Preview!.Losses.Enqueue(new(LossKind.ExpiredBackup, id, $"Backup {id} is deleted{volumes}."));
+            scope.Foresee(new(LossKind.ExpiredBackup, id, $"Backup {id} is deleted{volumes}."));
         }
     }
 
@@ -31,7 +31,7 @@ internal static class BackupLosses
         foreach (var id in await ExpiredCopiesAsync(scope, retention.WithNextBackup()))
         {
             var text = $"The copy of backup {id} is deleted from bucket '{bucket}'.";
-            scope.Preview!.Losses.Enqueue(new(LossKind.ExpiredBackup, $"{bucket}/{id}", text));
+            scope.Foresee(new(LossKind.ExpiredBackup, $"{bucket}/{id}", text));
         }
     }
 

@@ -25,12 +25,12 @@ internal static class BackupUses
 {
     /// <summary>Keeps the backup until the run has ended. An undelete may use the backup of another cluster.</summary>
     public static void Reserve(IServiceProvider services, string cluster, BackupUse use) =>
-        BookOf(services).TryAdd(KeyOf(cluster, use), use);
+        services.GetRequiredService<ReservationBook>().TryAdd(KeyOf(cluster, use), use);
 
     public static void Reserve(ClusterScope scope, string backup, string? cluster = null)
     {
-        if (scope.Preview is null)
-            Reserve(scope.Service<IServiceProvider>(), cluster ?? scope.Cluster, new(scope.Run, backup));
+        var use = new BackupUse(scope.Run, backup);
+        scope.Service<ReservationBook>().TryAdd(KeyOf(cluster ?? scope.Cluster, use), use);
     }
 
     public static void NoteStaged(ClusterScope scope, string backup)
@@ -54,7 +54,7 @@ internal static class BackupUses
         {
             if (!await scope.Service<IClusterRuns>().IsOverAsync(use.Run, scope.CancellationToken))
                 used.Add(use.Backup);
-            else if (scope.Preview is null)
+            else
                 scope.Service<ReservationBook>().Delete(KeyOf(scope.Cluster, use));
         }
 
@@ -63,8 +63,6 @@ internal static class BackupUses
 
     private static Task<IReadOnlyList<BackupUse>> AllAsync(ClusterScope scope) =>
         scope.Service<ReservationBook>().ListAsync<BackupUse>(scope.Cluster, ReservationKinds.Backups, scope.CancellationToken);
-
-    private static ReservationBook BookOf(IServiceProvider services) => services.GetRequiredService<ReservationBook>();
 
     private static ReservationKey KeyOf(string cluster, BackupUse use) => new(cluster, ReservationKinds.Backups, use.Subject);
 }

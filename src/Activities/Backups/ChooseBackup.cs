@@ -56,7 +56,7 @@ public sealed class ChooseBackup : ClusterActivity, IPreviewed
     /// <summary>The backup that a recovery takes from its survivors does not exist yet.</summary>
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
-        if (scope.Preview!.Effects.Contains(SurvivingData.Effect))
+        if (scope.HasDescribed(SurvivingData.Effect))
             SetOutputs(scope, EtcdBackups.Latest);
         else
             await AttemptAsync(scope);

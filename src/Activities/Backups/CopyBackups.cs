@@ -56,7 +56,7 @@ public sealed class CopyBackups : ClusterActivity, IPreviewed
             scope.Obstruct(closed.Message);
         }
 
-        if (!scope.Preview!.Effects.Contains(BackupEtcd.Effect))
+        if (!scope.HasDescribed(BackupEtcd.Effect))
             return;
 
         await scope.DescribeAsync($"The backup is copied to bucket '{scope.Plan.Spec.Backup.Bucket}'.");

@@ -10,6 +10,7 @@ namespace Masterplan.Activities.Backups;
 
 /// <summary>Snapshots contain users' data, so they are in the secret store, compressed and in small parts.</summary>
 internal sealed class EtcdBackups(IDbContextFactory<ClusterDatabase> databases, ISecretStore secrets, TimeProvider clock)
+    : IStoresRecords
 {
     /// <summary>The newest backup that was not taken by a restore.</summary>
     public const string Latest = "latest";

@@ -10,11 +10,12 @@ internal static class KeyCopy
     /// <summary>Copies the cluster's records to its bucket, if it has one. Throws while that fails.</summary>
     public static async Task DemandAsync(ClusterScope scope)
     {
-        if (BucketAddress.Of(scope.Plan.Spec, scope.Service<IClouds>().IsRehearsal) is not { } address)
-            return;
-        if (scope.Preview is not null)
-            return;
+        if (BucketAddress.Of(scope.Plan.Spec, scope.Service<IClouds>().IsRehearsal) is { } address)
+            await scope.SideEffectAsync(() => CopyAsync(scope, address));
+    }
 
+    private static async Task CopyAsync(ClusterScope scope, BucketAddress address)
+    {
         try
         {
             await SettleAsync(scope);

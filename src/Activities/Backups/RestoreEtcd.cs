@@ -54,7 +54,7 @@ public sealed class RestoreEtcd : ClusterActivity, IPreviewed, IMayBeExempt
 
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
-        if (scope.Preview!.Part<StagedBackup>().Backup is { } staged)
+        if (scope.Assumed<StagedBackup>()!.Backup is { } staged)
             await EtcdLosses.ConfirmRestoreAsync(scope, staged);
         await scope.DescribeAsync(Outage);
 

@@ -64,12 +64,12 @@ public sealed class StageEtcdRestore : ClusterActivity, IPreviewed
     /// <summary>The backup that a recovery takes from its survivors does not exist yet.</summary>
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
-        if (scope.Preview!.Effects.Contains(SurvivingData.Effect))
+        if (scope.HasDescribed(SurvivingData.Effect))
             return;
 
         var id = scope.Context.Get(Backup) ?? "";
         var backup = await scope.Service<EtcdBackups>().FindAsync(scope.Cluster, id, scope.CancellationToken);
-        scope.Preview.Part<StagedBackup>().Backup = backup;
+        scope.Assumed<StagedBackup>()!.Backup = backup;
     }
 
     private static async Task<NodeCommand> CommandAsync(

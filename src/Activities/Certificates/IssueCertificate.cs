@@ -43,7 +43,7 @@ public sealed class IssueCertificate : ClusterActivity, IPreviewed
 
     Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
-        if (scope.Preview!.Closed.ContainsKey(NodeIn(scope)))
+        if (scope.IsClosed(NodeIn(scope)))
             return Task.CompletedTask;
 
         return AttemptAsync(scope);

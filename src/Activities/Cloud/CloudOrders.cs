@@ -18,15 +18,11 @@ internal static class CloudOrders
         return Progress.Done;
     }
 
-    /// <summary>In a preview, a change is done at once, so that the step continues with its next decision.</summary>
     internal static async Task<Progress> ChangeAsync(
         ClusterScope scope, Change change, Func<Task<Operation>> begin)
     {
         var operation = await scope.ChangeAsync([change], begin);
-        if (scope.Preview is not null)
-            return Progress.Done;
-
-        return Of([new(operation, change.What)]);
+        return scope.Wait(() => Of([new(operation, change.What)]));
     }
 
     internal static Task<Progress> CreateAsync(

@@ -65,7 +65,7 @@ public sealed class CreateVolumeKey : CloudActivity, IPreviewed
             await scope.AnnounceAsync(ResourceKinds.ApiKey, name);
             var made = await scope.ChangeAsync([Change.Of(Verbs.Create, Subjects.ApiKey, name)],
                 () => scope.Cloud.Iam.CreateKeyAsync(name, role, scope.CancellationToken));
-            known = scope.Preview is null ? new(made.Key, made.Secret, now) : new("a new key", "its secret", now);
+            known = made is null ? new("a new key", "its secret", now) : new(made.Key, made.Secret, now);
             scope.Secrets.SaveVolumeKey(scope.Cluster, known);
         }
 

@@ -32,8 +32,8 @@ public sealed class EnsureTemplate : CloudActivity, IPreviewed
                 continue;
             }
 
-            var md5 = scope.Preview is null
-                ? await scope.Service<ArtifactPins>().ImageMd5Async(scope.Plan, url, scope.CancellationToken) : "";
+            var pins = scope.Service<ArtifactPins>();
+            var md5 = await scope.SideEffectAsync(() => pins.ImageMd5Async(scope.Plan, url, scope.CancellationToken)) ?? "";
             await scope.AnnounceAsync(ResourceKinds.Template, name);
             missing.Add(new(name, url, md5)
             {

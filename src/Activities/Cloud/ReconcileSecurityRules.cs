@@ -66,7 +66,7 @@ internal static class SecurityGroupLookup
 
     public static async Task<SecurityGroup?> FindAsync(ClusterScope scope, string name)
     {
-        if (scope.Preview?.IsNew(ResourceKinds.SecurityGroup, name) == true)
+        if (scope.IsAssumed(ResourceKinds.SecurityGroup, name))
             return new() { Name = name };
         var listed = await scope.Cloud.SecurityGroups.ListAsync(scope.CancellationToken);
         if (listed.FirstOrDefault(group => group.Name == name) is not { } found)

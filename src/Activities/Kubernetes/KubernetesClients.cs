@@ -150,11 +150,11 @@ internal static class ClusterScopeExtensions
     {
         if (await scope.StartsEmptyAsync())
             return EmptyApiServer.Api;
-        if (scope.Preview?.Unreached.ContainsKey(Preview.Api) == true)
+        if (scope.Unreached.Contains(Preview.Api))
             return null;
         // A master that a preview has deleted still answers.
         var held = await scope.Ledger.ListAsync(scope.Cluster, scope.CancellationToken);
-        var existing = held.Where(entry => !scope.IsAssumed(entry.Name) || scope.Preview!.FindDeleted(entry.Name) is not null).ToList();
+        var existing = held.Where(entry => !scope.IsAssumed(entry.Name) || scope.FindDeleted(entry.Name) is not null).ToList();
         var api = await scope.Service<IKubernetesClients>().FindReadyAsync(scope.Plan, existing, scope.CancellationToken);
         if (api is null)
             scope.Preview?.Unreached.TryAdd(Preview.Api, NoneIsReady(scope));

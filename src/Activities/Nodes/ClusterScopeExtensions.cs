@@ -139,11 +139,18 @@ internal static class ClusterScopeExtensions
         }
     }
 
+    /// <summary>For a forecast: a node that has these files, and whose machine is not asked.</summary>
+    internal static INode AssumeNode(this ClusterScope scope, string name, IEnumerable<NodeFile> files)
+    {
+        scope.Assumed<AssumedFiles>()!.Write(name, files);
+        return new PreviewNode(name, machine: null, scope.Preview!);
+    }
+
     /// <summary>In a preview, only the masters that exist and can be asked.</summary>
     internal static async Task<IReadOnlyList<KeyValuePair<string, string>>> PresentMastersAsync(this ClusterScope scope) =>
     [
         .. (await scope.MasterAddressesAsync())
-            .Where(master => !scope.IsAssumed(master.Key) && scope.Preview?.Closed.ContainsKey(master.Key) != true),
+            .Where(master => !scope.IsAssumed(master.Key) && !scope.IsClosed(master.Key)),
     ];
 
     private static async Task<INode> ConnectAsync(ClusterScope scope, LedgerEntry entry)
@@ -192,7 +199,7 @@ internal static class ClusterScopeExtensions
             await scope.ChangeAsync(
                 [.. files.Select(file => Change.Of(Verbs.Write, Subjects.File, file.Path, node.Name))],
                 () => node.UploadAsync(files, scope.CancellationToken));
-        scope.Preview?.Part<AssumedFiles>().Write(node.Name, files);
+        scope.Assumed<AssumedFiles>()?.Write(node.Name, files);
     }
 
     public static async Task RemoveAsync(this ClusterScope scope, INode node, IReadOnlyList<string> paths)
@@ -201,7 +208,7 @@ internal static class ClusterScopeExtensions
             await scope.ChangeAsync(
                 [.. paths.Select(path => Change.Of(Verbs.Remove, Subjects.File, path, node.Name))],
                 () => node.DeleteAsync(paths, scope.CancellationToken));
-        scope.Preview?.Part<AssumedFiles>().Remove(node.Name, paths);
+        scope.Assumed<AssumedFiles>()?.Remove(node.Name, paths);
     }
 
     public static async Task RestartAsync(this ClusterScope scope, INode node, IReadOnlyList<string> units)

@@ -48,8 +48,7 @@ internal static class ManifestTimer
     private static async Task DisarmAsync(ClusterScope scope, INode node) =>
         await node.RunAsync(new("systemctl", "stop", $"{Unit}.timer"), scope.CancellationToken);
 
-    private static bool IsNeeded(ClusterScope scope, INode node) =>
-        scope.Preview is null && scope.Plan.Masters is [var only] && only.Name == node.Name;
+    private static bool IsNeeded(ClusterScope scope, INode node) => scope.Plan.Masters is [var only] && only.Name == node.Name;
 
     private static string CopyOf(StaticPod pod) => $"{Folder}/{Path.GetFileName(pod.Manifest.Path)}";
 }

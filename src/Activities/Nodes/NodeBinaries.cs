@@ -3,6 +3,7 @@ using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Nodes;
 
@@ -50,10 +51,8 @@ internal static class NodeBinaries
     public static async Task<NodeArtifact> ArtifactAsync(ClusterScope scope, string url, string path)
     {
         // Pinning downloads the file.
-        var checksum = "";
-        if (scope.Preview is null)
-            checksum = await scope.Service<ArtifactPins>().ResolveAsync(
-                scope.Plan, url, scope.CancellationToken);
+        var pins = scope.Service<ArtifactPins>();
+        var checksum = await scope.SideEffectAsync(() => pins.ResolveAsync(scope.Plan, url, scope.CancellationToken)) ?? "";
 
         return new(NodeArtifacts.Download(scope.Plan.Spec, url), checksum, path)
         {
@@ -63,17 +62,22 @@ internal static class NodeBinaries
 
     public static async Task FetchAsync(ClusterScope scope, INode node, NodeArtifact artifact)
     {
-        // A preview knows no checksum, and trusts an earlier download.
-        if (scope.Preview is not null)
+        var download = Change.Of(Verbs.Write, Subjects.File, artifact.Path, node.Name);
+        await scope.WorkAsync(DownloadAsync, forecast: ListUnlessPresentAsync);
+
+        async Task<Progress> DownloadAsync()
         {
-            var test = await node.RunAsync(new("test", "-e", artifact.Path), scope.CancellationToken);
-            if (test.Succeeded)
-                return;
+            await scope.ChangeAsync([download], () => node.FetchAsync(artifact, scope.CancellationToken), isMade => isMade);
+            return Progress.Done;
         }
 
-        var download = Change.Of(Verbs.Write, Subjects.File, artifact.Path, node.Name);
-        await scope.ChangeAsync(
-            [download], () => node.FetchAsync(artifact, scope.CancellationToken), isMade => isMade);
+        // A plan knows no checksum, and trusts an earlier download.
+        async Task ListUnlessPresentAsync()
+        {
+            var test = await node.RunAsync(new("test", "-e", artifact.Path), scope.CancellationToken);
+            if (!test.Succeeded)
+                await scope.ListAsync(download);
+        }
     }
 
     /// <summary>Returns the unit that runs the binary, if any.</summary>

@@ -54,12 +54,12 @@ internal sealed record NodeSurvey(IReadOnlyDictionary<string, string> Away, IRea
     public Progress LookAgain(ClusterScope scope)
     {
         var looks = scope.Context.Get(LooksProperty) ?? 1;
-        if (Away.Count == 0 || looks >= Looks || scope.Preview is not null)
+        if (Away.Count == 0 || looks >= Looks)
             return Progress.Done;
 
         scope.Context.Set(LooksProperty, looks + 1);
         var names = string.Join(", ", Away.Keys.Order(StringComparer.Ordinal));
-        return Progress.NotYet($"Nodes that are away: {names}", Pause);
+        return scope.Wait(() => Progress.NotYet($"Nodes that are away: {names}", Pause));
     }
 
     public bool IsMasterAway(ClusterPlan plan) => plan.Masters.Any(master => Away.ContainsKey(master.Name));

@@ -49,7 +49,7 @@ internal static class OutdatedRecords
     /// <summary>Only a run that drops the old keys again may give them back to a node.</summary>
     public static async Task RefuseOldTrustAsync(ClusterScope scope, string node, IReadOnlyDictionary<string, FileFact> found)
     {
-        if (scope.Preview is not null || scope.Secrets.FindRotation(scope.Cluster) is not { Stage: < RotationStage.Drop } rotation)
+        if (scope.Secrets.FindRotation(scope.Cluster) is not { Stage: < RotationStage.Drop } rotation)
             return;
 
         var authority = rotation.New.Authorities[CertificateAuthorityName.Kubernetes];
@@ -74,7 +74,7 @@ internal static class OutdatedRecords
         await scope.RememberAsync(node.Name, row => row.Version = found.ToString());
         scope.Warn($"Node '{node.Name}' has {found}, newer than its recorded version. It keeps that version.");
         var rows = (await scope.NodesAsync()).IntersectBy(scope.Plan.AllNodes.Select(planned => planned.Name), row => row.Name);
-        if (scope.Preview is null && rows.All(row => row.Version == found.ToString()))
-            await scope.Registry.SetVersionAsync(scope.Cluster, found, scope.CancellationToken);
+        if (rows.All(row => row.Version == found.ToString()))
+            await scope.SetVersionAsync(found);
     }
 }

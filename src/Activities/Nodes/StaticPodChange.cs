@@ -25,7 +25,7 @@ internal static class StaticPodChange
         foreach (var pod in old)
             await node.PullAsync(pod.Image, scope.CancellationToken);
 
-        var hold = await HoldCancelAsync(scope, node, old);
+        var hold = await scope.WaitAsync(() => HoldCancelAsync(scope, node, old));
         if (!hold.IsDone)
             return hold;
 
@@ -53,15 +53,15 @@ internal static class StaticPodChange
         if (pods.Any(pod => pod.Reloads))
             await node.DeleteAsync([HaproxyFiles.ReloadDue.Path], scope.CancellationToken);
 
-        scope.Preview?.Part<AssumedFiles>().Write(node.Name, manifests);
+        scope.Assumed<AssumedFiles>()?.Write(node.Name, manifests);
     }
 
     /// <summary>Done once all pods run.</summary>
-    public static async Task<Progress> WaitAsync(ClusterScope scope, INode node, IReadOnlyList<StaticPod> pods)
-    {
-        if (scope.Preview is not null)
-            return Progress.Done;
+    public static Task<Progress> WaitAsync(ClusterScope scope, INode node, IReadOnlyList<StaticPod> pods) =>
+        scope.WaitAsync(() => LookAtSandboxesAsync(scope, node, pods));
 
+    private static async Task<Progress> LookAtSandboxesAsync(ClusterScope scope, INode node, IReadOnlyList<StaticPod> pods)
+    {
         var sandboxes = await Sandbox.ListAsync(node, scope.CancellationToken);
         foreach (var pod in pods)
         {
@@ -80,9 +80,11 @@ internal static class StaticPodChange
         await ManifestTimer.StopAsync(scope, node);
         var found = await node.InspectAsync(ManifestsOf(pods), scope.CancellationToken);
         await scope.RemoveAsync(node, [.. found.Keys]);
-        if (scope.Preview is not null)
-            return Progress.Done;
+        return await scope.WaitAsync(() => StopSandboxesAsync(scope, node, pods));
+    }
 
+    private static async Task<Progress> StopSandboxesAsync(ClusterScope scope, INode node, List<StaticPod> pods)
+    {
         // Without containerd, there are no containers.
         var inactive = await node.InactiveAsync([NodeUnits.Containerd], scope.CancellationToken);
         if (inactive.Count > 0)
@@ -110,11 +112,8 @@ internal static class StaticPodChange
     /// <summary>The hold lasts only minutes, so it begins after the interlock has agreed.</summary>
     private static async Task<Progress> HoldCancelAsync(ClusterScope scope, INode node, List<StaticPod> old)
     {
-        if (old.Count == 0 || scope.Preview is not null)
-            return Progress.Done;
-
         var gap = new ServiceGap(scope.Context);
-        if (gap.IsHeld)
+        if (old.Count == 0 || gap.IsHeld)
             return Progress.Done;
 
         var removals = old.Select(pod => Change.Of(Verbs.Remove, Subjects.File, pod.Manifest.Path, node.Name));
@@ -125,7 +124,7 @@ internal static class StaticPodChange
     private static async Task StopAsync(ClusterScope scope, INode node, List<StaticPod> old)
     {
         await scope.RemoveAsync(node, ManifestsOf(old));
-        if (old.Count == 0 || scope.Preview is not null)
+        if (old.Count == 0)
             return;
 
         new ServiceGap(scope.Context).NoteStop();
@@ -134,13 +133,7 @@ internal static class StaticPodChange
 
     private static async Task<Progress> StartWhenFreeAsync(ClusterScope scope, INode node, List<StaticPod> pods)
     {
-        if (scope.Preview is not null)
-        {
-            await StartAsync(scope, node, pods);
-            return Progress.Done;
-        }
-
-        var obstacles = await FindObstaclesAsync(scope, node, pods);
+        var obstacles = await scope.ObserveAsync(() => FindObstaclesAsync(scope, node, pods)) ?? [];
         var blocked = obstacles.Select(obstacle => obstacle.Pod);
         await StartAsync(scope, node, [.. pods.Except(blocked)]);
         if (obstacles.Count > 0)

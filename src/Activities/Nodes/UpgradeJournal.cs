@@ -12,16 +12,9 @@ namespace Masterplan.Activities.Nodes;
 /// </summary>
 internal static class UpgradeJournal
 {
-    public static UpgradeRecord? FindUpgrade(this ClusterScope scope) =>
-        scope.Preview?.Upgrade ?? scope.Service<UpgradeRecords>().Find(scope.Cluster);
+    public static UpgradeRecord? FindUpgrade(this ClusterScope scope) => scope.Service<UpgradeRecords>().Find(scope.Cluster);
 
-    public static void Save(this ClusterScope scope, UpgradeRecord record)
-    {
-        if (scope.Preview is { } preview)
-            preview.Upgrade = record;
-        else
-            scope.Service<UpgradeRecords>().Save(scope.Cluster, record);
-    }
+    public static void Save(this ClusterScope scope, UpgradeRecord record) => scope.Service<UpgradeRecords>().Save(scope.Cluster, record);
 
     /// <summary>The plan's own may be that of the spec's text.</summary>
     public static async Task<KubernetesVersion> ClusterVersionAsync(this ClusterScope scope)
@@ -106,13 +99,10 @@ internal static class UpgradeJournal
     /// </summary>
     public static async Task CancelSoakAsync(ClusterScope scope)
     {
-        if (scope.Preview is not null)
-            return;
-
         var runs = scope.Service<IClusterRuns>();
         if (await runs.FindSoakingAsync(scope.Cluster, scope.CancellationToken) is { } soaking
             && soaking != scope.Run)
-            await runs.CancelAsync(soaking, scope.CancellationToken);
+            await scope.SideEffectAsync(() => runs.CancelAsync(soaking, scope.CancellationToken));
     }
 
     /// <summary>The record of the upgrade to this version. Null if the version is not newer than the cluster's.</summary>

@@ -69,14 +69,11 @@ public sealed class WaitForNode : NodeActivity, IPreviewed, IGivesVerdict
     }
 
     /// <summary>For a step that needs a new machine, and has no way to replace a silent one.</summary>
-    internal static async Task<Progress> WaitForBootAsync(ClusterScope scope, string name)
-    {
-        if (scope.Preview is not null)
-        {
-            await ListDownloadsAsync(scope, name);
-            return Progress.Done;
-        }
+    internal static Task<Progress> WaitForBootAsync(ClusterScope scope, string name) =>
+        scope.WorkAsync(() => LookAtBootAsync(scope, name), forecast: () => ListDownloadsAsync(scope, name));
 
+    private static async Task<Progress> LookAtBootAsync(ClusterScope scope, string name)
+    {
         try
         {
             await using var node = await scope.OpenAsync(name);

@@ -51,8 +51,7 @@ public sealed class BeginRollback : ClusterActivity, IPreviewed
         await scope.StoreAsync(RecordChanges.Start(Subjects.Rollback, $"{rollback.Target}"), async () =>
         {
             scope.Save(record);
-            if (scope.Preview is null)
-                await scope.Registry.SetVersionAsync(scope.Cluster, rollback.Target, scope.CancellationToken);
+            await scope.SetVersionAsync(rollback.Target);
         });
 
         var names = nodes.Where(node => due.ContainsKey(node.Name)).ToLookup(node => node.Role, node => node.Name);

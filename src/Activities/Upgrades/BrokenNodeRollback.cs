@@ -52,8 +52,12 @@ internal sealed class BrokenNodeRollback(ClusterScope scope, string name, Kubern
             await new UnitChange(scope, node, desired).ReplaceKubeletAsync(version);
 
         // A plan expects the node to return.
-        if (scope.Preview is not null)
-            return await driver.UpgradeAsync(version, isKubeletDue: false);
+        return await scope.WorkAsync(
+            () => AwaitKubeletAsync(node, driver, isKubeletDue), forecast: () => driver.UpgradeAsync(version, isKubeletDue: false));
+    }
+
+    private async Task<Progress> AwaitKubeletAsync(INode node, NodeDriver driver, bool isKubeletDue)
+    {
         if (isKubeletDue)
             return Starting;
 

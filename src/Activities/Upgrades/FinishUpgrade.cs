@@ -43,7 +43,7 @@ public sealed class FinishUpgrade : ClusterActivity, IPreviewed
         var version = VersionInput.Read(scope, TargetVersion);
 
         // The plan knows nothing of a node that it has not reached.
-        var isKnown = scope.Preview!.Unreached.IsEmpty && scope.Preview.Obstacles.IsEmpty;
+        var isKnown = scope.Unreached.Count == 0 && !scope.HasObstacles;
         await RecordAsync(scope, version, isKnown ? await ConfiguredWithoutAsync(scope, version) : []);
     }
 
@@ -77,11 +77,8 @@ public sealed class FinishUpgrade : ClusterActivity, IPreviewed
 
         await scope.StoreAsync(RecordChanges.Version($"{version}"), async () =>
         {
-            if (scope.Preview is not null)
-                return;
-
             await UpgradeJournal.NoteEndAsync(scope, version);
-            await scope.Registry.SetVersionAsync(scope.Cluster, version, scope.CancellationToken);
+            await scope.SetVersionAsync(version);
         });
     }
 }

@@ -32,8 +32,7 @@ internal sealed class NodeUpgrade(ClusterScope scope, INode node, NodeConfigurat
         if (isKubeletDue && !scope.IsInPhase && !scope.IsRollbackTo(version))
             await PrepareNodes.DownloadAsync(scope, node, version);
 
-        if (scope.Preview is null)
-            await OutdatedRecords.AdoptKeysAsync(scope, node);
+        await scope.SideEffectAsync(() => OutdatedRecords.AdoptKeysAsync(scope, node));
 
         var isRollback = await UpgradeJournal.NoteChangeAsync(scope, node.Name, version);
 
@@ -65,12 +64,9 @@ internal sealed class NodeUpgrade(ClusterScope scope, INode node, NodeConfigurat
         if (!IsKubeletDue)
             return Progress.Done;
 
-        if (scope.Preview is null)
-        {
-            var admission = await DrainAdmission.WaitAsync(scope, node.Name);
-            if (!admission.IsDone)
-                return admission;
-        }
+        var admission = await scope.WaitAsync(() => DrainAdmission.WaitAsync(scope, node.Name));
+        if (!admission.IsDone)
+            return admission;
 
         return await _driver.DrainForUpgradeAsync();
     }
@@ -78,11 +74,10 @@ internal sealed class NodeUpgrade(ClusterScope scope, INode node, NodeConfigurat
     /// <summary><see cref="NodeOrder"/> has the order: kube-proxy, the other static pods, and then the kubelet.</summary>
     public Task<Progress> ReplaceStaticPodsAndKubeletAsync() => _driver.UpgradeAsync(version, IsKubeletDue);
 
-    public async Task<Progress> WaitUntilReadyAsync()
-    {
-        if (scope.Preview is not null)
-            return Progress.Done;
+    public Task<Progress> WaitUntilReadyAsync() => scope.WaitAsync(LookAtKubeletAsync);
 
+    private async Task<Progress> LookAtKubeletAsync()
+    {
         var api = await scope.FindApiServerAsync();
         if (api is null)
             return Progress.NotYet(new Cause.ApiUnavailable(), "No API server is ready");

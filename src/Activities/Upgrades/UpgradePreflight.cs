@@ -36,13 +36,13 @@ public sealed class UpgradePreflight : ClusterActivity, IPreviewed, ISafeguard
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
         var report = await ReadAsync(scope);
-        report.Obstacles.ForEach(scope.Preview!.Obstacles.Enqueue);
+        report.Obstacles.ForEach(scope.Obstruct);
         report.Warnings.ForEach(scope.Warn);
     }
 
     /// <summary>Masters that an earlier run of the same plan removes are still members of etcd.</summary>
     private static ClusterPlan WithPresentMasters(ClusterScope scope) =>
-        scope.Preview?.Stored is { } stored && stored.Masters.Count > scope.Plan.Masters.Count
+        scope.SpecBeforePlan is { } stored && stored.Masters.Count > scope.Plan.Masters.Count
             ? new(scope.Plan.Spec with { Masters = stored.Masters })
             : scope.Plan;
 

@@ -15,7 +15,7 @@ public sealed class AssessMasters : ClusterActivity, IPreviewed
         var damage = await new DamageSurvey(scope).TakeAsync();
         scope.Context.Set(IsDamaged, damage.Way != RecoveryWay.NothingLost);
         if (damage.Way == RecoveryWay.NothingLost)
-            scope.Preview?.Warnings.Enqueue("No master is lost, so there is nothing to recover.");
+            scope.WarnAhead("No master is lost, so there is nothing to recover.");
         return Progress.Done;
     }
 }

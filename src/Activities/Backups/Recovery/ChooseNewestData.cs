@@ -31,9 +31,11 @@ public sealed class ChooseNewestData : ClusterActivity, IPreviewed
             else
                 chosen = saved;
         }
-        else if (backup is not null && scope.Preview is null)
+        else if (backup is not null)
         {
-            scope.Warn($"No master has survived, so backup {chosen} is restored. Changes after {backup.TakenAt:u} are lost.");
+            // A plan names this among its losses.
+            var warning = $"No master has survived, so backup {chosen} is restored. Changes after {backup.TakenAt:u} are lost.";
+            scope.SideEffect(() => scope.Warn(warning));
         }
 
         scope.Context.Set(Backup, chosen ?? throw NothingLeft(scope.Cluster));

@@ -120,7 +120,7 @@ internal sealed class DamageSurvey(ClusterScope scope)
     /// <summary>A person waits for the plan, so only a run gives a silent master the whole timeout of SSH.</summary>
     private async Task<bool> HasDataAsync(string master)
     {
-        if (scope.Run.Length > 0 || scope.Preview?.Closed.ContainsKey(master) == true)
+        if (scope.Run.Length > 0 || scope.IsClosed(master))
             return await LostMasters.HasDataAsync(scope, master);
 
         using var late = new CancellationTokenSource(PatienceOfPlan, scope.Clock);
@@ -132,7 +132,7 @@ internal sealed class DamageSurvey(ClusterScope scope)
         catch (OperationCanceledException) when (late.IsCancellationRequested)
         {
             var silence = $"Node '{master}' does not answer over SSH.";
-            scope.Preview?.NoteSilence(master, silence);
+            scope.NoteSilence(master, silence);
             throw new NodeException(silence, isTransient: true);
         }
     }

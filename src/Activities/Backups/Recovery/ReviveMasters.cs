@@ -39,15 +39,13 @@ public sealed class ReviveMasters : CloudActivity, IPreviewed
                 return powering;
         }
 
-        var mayElect = damage is { HasMajority: true, HasQuorum: false, IsHalfRestored: false };
-        if (scope.Preview is null && (away.Count > 0 || mayElect) && IsPatient(scope))
-            return CloudOrders.Wait(away is [var first, ..] ? $"Master '{first}' does not answer yet" : "etcd has no quorum yet");
-        if (scope.Preview is null && damage.With(MasterState.Stopped) is [var starting, ..])
-            return CloudOrders.Wait($"Master '{starting}' is starting");
+        var answers = scope.Wait(() => WaitForMasters(scope, damage, away));
+        if (!answers.IsDone)
+            return answers;
 
         await survey.RequireWitnessAsync(damage);
         foreach (var stopped in damage.With(MasterState.Stopped))
-            scope.Preview?.Warnings.Enqueue(WarningAbout(stopped));
+            scope.WarnAhead(WarningAbout(stopped));
 
         damage = damage.AfterStarts();
         if (damage.NeedsRestore)
@@ -80,14 +78,28 @@ public sealed class ReviveMasters : CloudActivity, IPreviewed
         $"If '{stopped}' does not answer five minutes after its start, its machine is replaced. "
         + "If most masters are lost then, etcd is restored.";
 
+    private Progress WaitForMasters(ClusterScope scope, Damage damage, List<string> away)
+    {
+        var mayElect = damage is { HasMajority: true, HasQuorum: false, IsHalfRestored: false };
+        if ((away.Count > 0 || mayElect) && IsPatient(scope))
+            return CloudOrders.Wait(away is [var first, ..] ? $"Master '{first}' does not answer yet" : "etcd has no quorum yet");
+        if (damage.With(MasterState.Stopped) is [var starting, ..])
+            return CloudOrders.Wait($"Master '{starting}' is starting");
+
+        return Progress.Done;
+    }
+
     private static async Task<Progress> PowerAsync(ClusterScope scope, DamageSurvey survey, string master)
     {
         var property = new StepProperty<string>($"Powered {master}");
         var hadItsChance = scope.Context.Get(property) is not null;
         var instance = await survey.FindInstanceAsync(master);
+        var stop = scope.WaitWhile(instance?.State == InstanceState.Stopping, CloudOrders.Wait($"Instance '{master}' is stopping"));
+        if (!stop.IsDone)
+            return stop;
+
         var step = instance?.State switch
         {
-            InstanceState.Stopping when scope.Preview is null => CloudOrders.Wait($"Instance '{master}' is stopping"),
             InstanceState.Stopped or InstanceState.Stopping =>
                 await InstanceLaunch.StartAsync(scope, scope.Plan.Node(master), instance.Id),
             InstanceState.Running when !hadItsChance => await CloudOrders.ChangeAsync(

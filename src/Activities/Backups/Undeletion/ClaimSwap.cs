@@ -74,7 +74,7 @@ internal sealed record ClaimSwap(SavedObject Claim, List<JsonObject> Pods, strin
         {
             var name = pod.String("metadata.name");
             var loss = $"Pod {Claim.Namespace}/{name} stops, and loses its temporary files.";
-            scope.Preview?.Losses.Enqueue(new(LossKind.PodData, $"{Claim.Namespace}/{name}", loss));
+            scope.Foresee(new(LossKind.PodData, $"{Claim.Namespace}/{name}", loss));
             await DeleteAsync(pod, "Pod", "pods");
         }
 

@@ -141,7 +141,7 @@ public sealed class UndeleteObjects : ClusterActivity, IPreviewed
             return Progress.Done;
 
         scope.Context.Set(StopsPodsProperty, true);
-        var hold = scope.Preview is null ? new ServiceGap(scope.Context).Open("PVCs change their volumes") : Progress.Done;
+        var hold = scope.Wait(() => new ServiceGap(scope.Context).Open("PVCs change their volumes"));
         if (!hold.IsDone)
             return hold;
 

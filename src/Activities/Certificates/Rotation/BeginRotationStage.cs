@@ -36,7 +36,7 @@ public sealed class BeginRotationStage : ClusterActivity, IPreviewed
         IssueCertificate.IssueForAdministrators(scope, IssueCertificate.UsualRenewBefore);
 
         // Later stages make up for a skipped step.
-        if (stage == RotationStage.Issue || (stage > RotationStage.Issue && scope.Preview is null))
+        if (stage == RotationStage.Issue || (stage > RotationStage.Issue && !SshKeyChange.IsPlanned(scope)))
             await SshKeyChange.RegisterAsync(scope);
 
         return Progress.Done;
@@ -47,8 +47,9 @@ public sealed class BeginRotationStage : ClusterActivity, IPreviewed
     {
         if (stage > RotationStage.Issue && !await IsAfterLeakAsync(scope, rotation!))
             await KeyCopy.DemandAsync(scope);
-        if (scope.Preview is null)
-            await scope.OnEachAsync(scope.Plan.AllNodes, node => CheckAsync(scope, node, isFirst: stage == RotationStage.Trust));
+
+        var isFirst = stage == RotationStage.Trust;
+        await scope.WaitAsync(() => scope.OnEachAsync(scope.Plan.AllNodes, node => CheckAsync(scope, node, isFirst)));
 
         switch (stage)
         {

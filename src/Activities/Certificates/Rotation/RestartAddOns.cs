@@ -25,9 +25,8 @@ public sealed class RestartAddOns : ClusterActivity, IPreviewed, IOnlyChanges
         // A pod reads the authority only at its start.
         var api = await scope.AnyApiServerAsync();
         var authority = rotation.New.Authorities[CertificateAuthorityName.Kubernetes].Certificate;
-        if (scope.Preview is null
-            && await api.GetAsync(PublishedAuthority, scope.CancellationToken) is { } published
-            && !$"{published["data"]?["ca.crt"]}".Contains(authority, StringComparison.Ordinal))
+        var published = await scope.ObserveAsync(() => api.GetAsync(PublishedAuthority, scope.CancellationToken));
+        if (published is not null && !$"{published["data"]?["ca.crt"]}".Contains(authority, StringComparison.Ordinal))
             return Progress.NotYet(new Cause.ClusterUnhealthy(), "The controller manager has not published the new CA yet");
 
         var objects = new ClusterObjects(scope, api);

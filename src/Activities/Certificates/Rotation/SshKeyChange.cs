@@ -28,7 +28,7 @@ internal static class SshKeyChange
             foreach (var path in existing.Keys)
                 await AppendAsync(node, path, key.PublicKey, scope.CancellationToken);
         });
-        await ProveAsync(scope, key, opens: true);
+        await scope.WaitAsync(() => ProveAsync(scope, key, opens: true));
     }
 
     /// <summary>Removing the key would not last: at each boot, Exoscale's image installs the instance's first key.</summary>
@@ -43,8 +43,11 @@ internal static class SshKeyChange
             // Flatcar starts an sshd for each connection, and needs no reload.
             await node.RunAsync(new("systemctl", "reload", "sshd.service"), scope.CancellationToken);
         });
-        await ProveAsync(scope, key, opens: false);
+        await scope.WaitAsync(() => ProveAsync(scope, key, opens: false));
     }
+
+    public static bool IsPlanned(ClusterScope scope) =>
+        scope.PlannedChanges.Any(change => change.Data is { Verb: Verbs.Replace, Kind: Subjects.SshKey });
 
     /// <summary>The cloud cannot change a key. No node can be launched without one, so a cancel does not come between the calls.</summary>
     public static async Task RegisterAsync(ClusterScope scope)
@@ -53,7 +56,7 @@ internal static class SshKeyChange
         var found = await cloud.SshKeys.FindAsync(name, scope.CancellationToken);
         if (found is not null && KeyFingerprints.Recognize(scope, found.Fingerprint, ours))
             return;
-        if (found is not null && scope.Preview is null && !await scope.OwnsAsync(found))
+        if (found is not null && await scope.ObserveAsync(async () => !await scope.OwnsAsync(found)))
             throw Ownership.Foreign(scope, ResourceKinds.SshKey, name);
 
         var change = Change.Of(Verbs.Replace, Subjects.SshKey, name);
@@ -90,9 +93,6 @@ internal static class SshKeyChange
 
     private static async Task ProveAsync(ClusterScope scope, SshKey key, bool opens)
     {
-        if (scope.Preview is not null)
-            return;
-
         // Connections are shared by their key. With another comment, the old key has to log in again.
         if (!opens)
             key = key with { PublicKey = $"{key.PublicKey} {Surroundings.Current.NewId():N}" };

@@ -31,7 +31,8 @@ public sealed class AttachElasticIp : CloudNodeActivity, IPreviewed
             return Progress.Done;
 
         // A new address needs new certificates on every master, so the masters come first.
-        if (scope.Preview is null && await scope.Cloud.ElasticIps.FindAsync(id, scope.CancellationToken) is null)
+        var isDeleted = await scope.ObserveAsync(async () => await scope.Cloud.ElasticIps.FindAsync(id, scope.CancellationToken) is null);
+        if (isDeleted)
         {
             scope.Warn(
                 $"The elastic IP {ip.Address} was deleted. "

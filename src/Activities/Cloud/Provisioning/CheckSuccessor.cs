@@ -31,10 +31,10 @@ public sealed class CheckSuccessor : NodeActivity, IPreviewed
         await CheckAsync(scope, name);
 
         // The order contains the checksums of the binaries.
-        if (scope.Preview is null && scope.MirrorLogin() is null)
+        if (scope.MirrorLogin() is null)
         {
             var version = await scope.LaunchVersionAsync(name);
-            await scope.Service<ArtifactPins>().ResolveAsync(scope.Plan, version, scope.CancellationToken);
+            await scope.SideEffectAsync(() => scope.Service<ArtifactPins>().ResolveAsync(scope.Plan, version, scope.CancellationToken));
         }
 
         return Progress.Done;
@@ -44,7 +44,7 @@ public sealed class CheckSuccessor : NodeActivity, IPreviewed
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
         var name = NodeOf(scope);
-        if (scope.Preview!.Obstacles.IsEmpty)
+        if (!scope.HasObstacles)
             await AttemptAsync(scope, name);
 
         var replacesMaster = scope.Context.Get(IsReplaced) && scope.Plan.FindNode(name) is { Role: NodeRole.Master };

@@ -19,7 +19,7 @@ internal sealed record CloudOffer(
     /// <summary>A plan asks the cloud once for all its nodes.</summary>
     public static async Task<CloudOffer> OfAsync(ClusterScope scope)
     {
-        var known = scope.Preview?.Part<StrongBox<CloudOffer>>() ?? new();
+        var known = scope.Assumed<StrongBox<CloudOffer>>() ?? new();
         return known.Value ??= await ReadAsync(scope);
     }
 
@@ -44,7 +44,7 @@ internal sealed record CloudOffer(
         foreach (var (kind, name) in NeedsOf(plan, node))
         {
             var id = (await scope.FindAsync(kind, name))?.ResourceId ?? "";
-            if (!Ids.Contains(id) && scope.Preview?.IsNew(kind, name) != true)
+            if (!Ids.Contains(id) && !scope.IsAssumed(kind, name))
                 faults.Add(new("", $"The {kind} '{name}' is missing. {remedy}"));
         }
 
@@ -92,10 +92,7 @@ internal sealed record CloudOffer(
     /// <summary>By the earlier steps of a plan. Surge nodes take only the quota that is left.</summary>
     private static int GrowthOf(ClusterScope scope)
     {
-        if (scope.Preview is not { } preview)
-            return 0;
-
-        var created = preview.Assumed.Where(entry => entry.Kind == ResourceKinds.Instance);
-        return created.Count(entry => scope.Plan.SpareCalled(entry.Name) is null) - preview.Deleted.Count;
+        var created = scope.AssumedResources.Where(entry => entry.Kind == ResourceKinds.Instance);
+        return created.Count(entry => scope.Plan.SpareCalled(entry.Name) is null) - scope.DeletedMachines.Count;
     }
 }

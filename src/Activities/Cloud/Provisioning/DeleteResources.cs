@@ -76,8 +76,8 @@ public sealed class DeleteResources : CloudActivity, IPreviewed, IMayBeExempt
         {
             if (await scope.Ledger.IsSharedAsync(scope.Cluster, resource.Id, scope.CancellationToken))
                 continue;
-            if (kind == ResourceKinds.Instance && onlyUnplanned && scope.Preview is null
-                && await DeleteRemovedMasters.ObstacleAsync(scope, resource.Name) is { IsDone: false } needed)
+            if (kind == ResourceKinds.Instance && onlyUnplanned
+                && await scope.WaitAsync(() => DeleteRemovedMasters.ObstacleAsync(scope, resource.Name)) is { IsDone: false } needed)
                 return needed;
 
             var step = await RemoveAsync(scope, kind, resource);
@@ -138,11 +138,9 @@ public sealed class DeleteResources : CloudActivity, IPreviewed, IMayBeExempt
         var found = await scope.Cloud.Instances.FindAsync(Guid.Parse(resource.Id), scope.CancellationToken);
         if (found is not { IsLeaving: false })
             return CloudOrders.Wait($"Instance '{resource.Name}' is being deleted");
-        if (scope.Preview is null)
-            return await DeleteInstance.AdvanceAsync(scope, found);
 
-        await DeleteInstance.PreviewAsync(scope, found);
-        return Progress.Done;
+        return await scope.WorkAsync(
+            () => DeleteInstance.AdvanceAsync(scope, found), forecast: () => DeleteInstance.PreviewAsync(scope, found));
     }
 
     private static Task<Operation> DeleteAsync(

@@ -109,8 +109,7 @@ internal static class DirectApi
     {
         var text = $"The address {ip.Ip} of the API is released. Every kubeconfig that names it stops working.";
         await DataLoss.OfResource("Release the address of the API", new(LossKind.Address, $"{ip.Id}", text)).ConfirmAsync(scope);
-        if (scope.Preview is not null)
-            await ReportUsersAsync(scope);
+        await scope.ForecastAsync(() => ReportUsersAsync(scope));
 
         // Lists do not show which elastic IPs an instance has.
         var (cloud, token) = (scope.Cloud, scope.CancellationToken);

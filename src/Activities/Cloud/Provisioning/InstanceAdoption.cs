@@ -26,7 +26,7 @@ internal sealed class InstanceAdoption(ClusterScope scope, PlannedNode node, Ins
         if (entry?.ResourceId != id)
         {
             await scope.RememberAsync(node.Name, row => row.HostKey = null);
-            scope.Preview?.Closed.TryAdd(node.Name, "A run adopts its instance, and compares its files then.");
+            scope.Close(node.Name, "A run adopts its instance, and compares its files then.");
         }
 
         var hasMoved = entry?.ResourceId == id && entry.Address is not null && entry.Address != instance.PublicIp;
@@ -40,10 +40,12 @@ internal sealed class InstanceAdoption(ClusterScope scope, PlannedNode node, Ins
     public async Task<Progress> BringIntoServiceAsync()
     {
         // A run waits for the end of a reboot or migration, and a plan lists what follows.
-        var isRunning = instance.State == InstanceState.Running || (scope.Preview is not null && instance.State.IsPoweredOn());
+        var state = instance.State.ToString().ToLowerInvariant();
+        var waiting = CloudOrders.Wait($"Instance '{node.Name}' is {state}");
+        var isRunning = instance.State.IsPoweredOn() && scope.WaitWhile(instance.State != InstanceState.Running, waiting).IsDone;
         var isStopped = instance.State == InstanceState.Stopped;
         if (!isRunning)
-            scope.Preview?.Closed.TryAdd(node.Name, "Its instance is not running. A run starts it, and compares its files then.");
+            scope.Close(node.Name, "Its instance is not running. A run starts it, and compares its files then.");
         if (isRunning || isStopped)
             await Protection.MatchSpecAsync(scope, node, instance.Id);
 
@@ -52,8 +54,7 @@ internal sealed class InstanceAdoption(ClusterScope scope, PlannedNode node, Ins
         if (isRunning && HasAddress)
             return await ReturnToSecurityGroupAsync();
 
-        var state = instance.State.ToString().ToLowerInvariant();
-        return CloudOrders.Wait($"Instance '{node.Name}' is {state}");
+        return waiting;
     }
 
     /// <summary>
@@ -93,7 +94,7 @@ internal sealed class InstanceAdoption(ClusterScope scope, PlannedNode node, Ins
         if (instance.SecurityGroups.Any(group => group.Id == own))
             return Progress.Done;
 
-        scope.Preview?.Closed.TryAdd(node.Name, "Its instance has left its security group. A run compares its files after its return.");
+        scope.Close(node.Name, "Its instance has left its security group. A run compares its files after its return.");
         return await CloudOrders.ChangeAsync(
             scope,
             Change.Of(Verbs.Return, Subjects.Instance, node.Name),

@@ -29,15 +29,15 @@ internal sealed class InstanceLaunch(ClusterScope scope, PlannedNode node, Ledge
 
     public async Task<Progress> CreateAsync()
     {
-        var obstacle = await TemplateTrial.ObstacleAsync(scope, node);
+        var obstacle = await scope.WaitAsync(() => TemplateTrial.ObstacleAsync(scope, node));
         if (obstacle is not null)
             return CloudOrders.Wait(obstacle);
 
         // A new machine has a new host key and no configuration.
         await scope.ForgetMachineAsync(node);
 
-        // A preview builds no request, because that downloads the binaries to pin them.
-        var request = scope.Preview is null ? await BuildRequestAsync() : null;
+        // This downloads the binaries to pin them.
+        var request = await scope.SideEffectAsync(BuildRequestAsync);
         if (entry is not null)
             await scope.ForgetAsync(ResourceKinds.Instance, node.Name);
 
@@ -71,11 +71,10 @@ internal sealed class InstanceLaunch(ClusterScope scope, PlannedNode node, Ledge
     {
         var deletion = Change.Of(Verbs.Delete, Subjects.Instance, instance.Name, cause: cause, detail: $"{instance.Id}");
         var loss = $"Instance '{instance.Name}' ({instance.Id}), {cause}, is deleted with everything on its disk.";
-        scope.Preview?.Losses.Enqueue(new(LossKind.Machine, $"{instance.Id}", loss));
+        scope.Foresee(new(LossKind.Machine, $"{instance.Id}", loss));
 
         // A master keeps its protection for as long as the cluster needs its disk.
-        if (scope.Preview is null)
-            await scope.Interlock.PassAsync(scope, [deletion]);
+        await scope.WaitAsync(() => scope.Interlock.PassAsync(scope, [deletion]));
 
         await Protection.AllowDeletionAsync(scope, instance);
         return await CloudOrders.ChangeAsync(

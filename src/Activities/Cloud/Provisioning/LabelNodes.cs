@@ -33,7 +33,7 @@ public sealed class LabelNodes : ClusterActivity, IPreviewed, IOnlyChanges
         await InstanceLinks.PreviewAsync(scope, api, nodes);
         var planned = scope.Plan.AllNodes
             .Select(node => node.Name)
-            .Union(scope.Preview!.AllNodes.Where(scope.IsAssumed));
+            .Union(scope.AssumedNodes);
         foreach (var name in planned.Where(name => !nodes.ContainsKey(name)).ToList())
         {
             await WaitForNodesReady.RegisterAgainAsync(scope, name);

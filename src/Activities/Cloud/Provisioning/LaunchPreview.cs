@@ -24,7 +24,7 @@ internal static class LaunchPreview
             return;
 
         scope.Preview.Closed.TryRemove(node.Name, out _);
-        scope.Preview.Part<AssumedFiles>().Of(node.Name).Clear();
+        scope.Assumed<AssumedFiles>()!.Of(node.Name).Clear();
         if (scope.Plan.Spec.Network.Private.Length > 0)
             await JoinPrivateNetworkAsync(scope, node);
 

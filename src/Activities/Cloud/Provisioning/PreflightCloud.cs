@@ -285,7 +285,7 @@ public sealed class PreflightCloud : ClusterActivity, IPreviewed
         var held = await scope.HeldAsync();
         // This run adopts the machines of the plan.
         var left = (await scope.Cloud.Instances.ListAsync(cancellationToken: scope.CancellationToken))
-            .Where(instance => scope.Preview?.FindDeleted(instance.Name) is null)
+            .Where(instance => scope.FindDeleted(instance.Name) is null)
             .Where(instance => scope.Plan.AllNodes.All(node => node.Name != instance.Name));
         foreach (var unknown in UnknownMachines.Of(scope.Plan, held, left))
             scope.ReportDrift(unknown);
@@ -294,9 +294,9 @@ public sealed class PreflightCloud : ClusterActivity, IPreviewed
     internal static async Task CheckMastersAsync(ClusterScope scope, bool startsEmpty)
     {
         if (startsEmpty)
-            Protection.Guard(scope.Preview?.Stored ?? scope.Plan.Spec, "A start with an empty cluster");
+            Protection.Guard(scope.SpecBeforePlan ?? scope.Plan.Spec, "A start with an empty cluster");
         // A restore has given its new masters their data by now.
-        if (scope.Preview is { Footprint.Reach: Reach.Alone })
+        if (scope.PlannedFootprint?.Reach == Reach.Alone)
             return;
         var (built, lost) = await LostMasters.FindAsync(scope);
         if (await MovedMachines.FindMembersAsync(scope) is [var first, ..] moved)
@@ -316,8 +316,7 @@ public sealed class PreflightCloud : ClusterActivity, IPreviewed
         }
 
         await DataLoss.OfEtcd(scope.Cluster, EtcdLosses.Everything(scope.Cluster)).ConfirmAsync(scope);
-        if (scope.Preview is null)
-            scope.Service<EtcdBackups>().KeepPresent(scope.Cluster);
+        scope.Service<EtcdBackups>().KeepPresent(scope.Cluster);
         foreach (var master in built)
             await scope.RememberAsync(
                 master, row => (row.FirstMasters, row.ConfiguredAt, row.EtcdJoins) = (null, null, null));

@@ -29,28 +29,33 @@ internal static class Documents
             var after = JsonSerializer.Serialize(changed);
             if (after == before)
                 return changed;
-            if (databases is DatabasesOfPlan)
-                throw new ChangeInPlanException($"a change of the record '{name}'");
-
-            await using var database = await databases.CreateDbContextAsync(cancellationToken);
-            var written = await database.Database.ExecuteSqlAsync($"""
-                INSERT INTO Documents (Name, Json) VALUES ({name}, {after})
-                ON CONFLICT (Name) DO UPDATE SET Json = excluded.Json WHERE Documents.Json = {before ?? ""}
-                """, cancellationToken);
-            if (written > 0)
+            if (await TryReplaceAsync(databases, name, before, after, cancellationToken))
                 return changed;
         }
     }
 
+    private static async Task<bool> TryReplaceAsync(
+        IDbContextFactory<ClusterDatabase> databases, string name, string? before, string after, CancellationToken token)
+    {
+        if (databases is UnsavedRecords unsaved)
+            return unsaved.TryReplaceDocument(name, before, after);
+
+        await using var database = await databases.CreateDbContextAsync(token);
+        var written = await database.Database.ExecuteSqlAsync($"""
+            INSERT INTO Documents (Name, Json) VALUES ({name}, {after})
+            ON CONFLICT (Name) DO UPDATE SET Json = excluded.Json WHERE Documents.Json = {before ?? ""}
+            """, token);
+        return written > 0;
+    }
+
     private static T? Parse<T>(string? json) where T : class => json is null ? null : JsonSerializer.Deserialize<T>(json);
 
-    private static Task<string?> ReadJsonAsync(IDbContextFactory<ClusterDatabase> databases, string name, CancellationToken token) =>
-        databases.UseAsync(
-            database => database.Documents.Where(row => row.Name == name).Select(row => row.Json).FirstOrDefaultAsync(token), token);
-}
+    private static async Task<string?> ReadJsonAsync(IDbContextFactory<ClusterDatabase> databases, string name, CancellationToken token)
+    {
+        if (databases is UnsavedRecords unsaved && unsaved.Documents.TryGetValue(name, out var json))
+            return json;
 
-/// <summary>The database of a plan, whose documents refuse changes.</summary>
-internal sealed class DatabasesOfPlan(IDbContextFactory<ClusterDatabase> databases) : IDbContextFactory<ClusterDatabase>
-{
-    public ClusterDatabase CreateDbContext() => databases.CreateDbContext();
+        return await databases.UseAsync(
+            database => database.Documents.Where(row => row.Name == name).Select(row => row.Json).FirstOrDefaultAsync(token), token);
+    }
 }

@@ -4,7 +4,7 @@ namespace Masterplan.Activities.Clusters.Records;
 /// What runs hold, or have changed for a while.
 /// A reservation is stored before its change, and deleted after the change is undone.
 /// </summary>
-internal sealed class ReservationBook(IDbContextFactory<ClusterDatabase> databases)
+internal sealed class ReservationBook(IDbContextFactory<ClusterDatabase> databases) : IStoresRecords
 {
     /// <summary>In the order of their subjects.</summary>
     public async Task<IReadOnlyList<T>> ListAsync<T>(
@@ -14,11 +14,17 @@ internal sealed class ReservationBook(IDbContextFactory<ClusterDatabase> databas
         var rows = await RecordQueries.Of(database)
             .Reservations(database, cluster, kind)
             .ToListAsync(cancellationToken);
-        var reservations = rows
-            .OrderBy(row => row.Subject, StringComparer.Ordinal)
-            .Select(row => JsonSerializer.Deserialize<T>(row.Json)!);
+        var found = new SortedDictionary<string, string?>(StringComparer.Ordinal);
+        foreach (var row in rows)
+            found[row.Subject] = row.Json;
 
-        return [.. reservations];
+        if (databases is UnsavedRecords unsaved)
+        {
+            foreach (var (key, json) in unsaved.Reservations.Where(one => one.Key.Cluster == cluster && one.Key.Kind == kind))
+                found[key.Subject] = json;
+        }
+
+        return [.. found.Values.OfType<string>().Select(json => JsonSerializer.Deserialize<T>(json)!)];
     }
 
     /// <summary>The reservations of all clusters whose JSON contains an id.</summary>
@@ -33,17 +39,26 @@ internal sealed class ReservationBook(IDbContextFactory<ClusterDatabase> databas
     public T? Find<T>(ReservationKey key) where T : class => Parse<T>(ReadJson(key));
 
     /// <summary>False if another run was faster.</summary>
-    public bool TryAdd<T>(ReservationKey key, T reservation) => Execute($"""
-        INSERT INTO Claims (Cluster, Kind, Subject, Json)
-        VALUES ({key.Cluster}, {key.Kind}, {key.Subject}, {JsonSerializer.Serialize(reservation)})
-        ON CONFLICT (Cluster, Kind, Subject) DO NOTHING
-        """);
+    public bool TryAdd<T>(ReservationKey key, T reservation)
+    {
+        if (databases is UnsavedRecords && ReadJson(key) is not null)
+            return false;
 
-    public void Save<T>(ReservationKey key, T reservation) => Execute($"""
-        INSERT INTO Claims (Cluster, Kind, Subject, Json)
-        VALUES ({key.Cluster}, {key.Kind}, {key.Subject}, {JsonSerializer.Serialize(reservation)})
-        ON CONFLICT (Cluster, Kind, Subject) DO UPDATE SET Json = excluded.Json
-        """);
+        var json = JsonSerializer.Serialize(reservation);
+        return Write(key, json, $"""
+            INSERT INTO Claims (Cluster, Kind, Subject, Json) VALUES ({key.Cluster}, {key.Kind}, {key.Subject}, {json})
+            ON CONFLICT (Cluster, Kind, Subject) DO NOTHING
+            """);
+    }
+
+    public void Save<T>(ReservationKey key, T reservation)
+    {
+        var json = JsonSerializer.Serialize(reservation);
+        Write(key, json, $"""
+            INSERT INTO Claims (Cluster, Kind, Subject, Json) VALUES ({key.Cluster}, {key.Kind}, {key.Subject}, {json})
+            ON CONFLICT (Cluster, Kind, Subject) DO UPDATE SET Json = excluded.Json
+            """);
+    }
 
     /// <summary>Repeats the change if another run has written the reservation meanwhile.</summary>
     public T Change<T>(ReservationKey key, Func<T?, T> change) where T : class
@@ -60,26 +75,35 @@ internal sealed class ReservationBook(IDbContextFactory<ClusterDatabase> databas
         }
     }
 
-    public void Delete(ReservationKey key) => Execute($"""
+    public void Delete(ReservationKey key) => Write(key, json: null, $"""
         DELETE FROM Claims WHERE Cluster = {key.Cluster} AND Kind = {key.Kind} AND Subject = {key.Subject}
         """);
 
     private static T? Parse<T>(string? json) where T : class =>
         json is null ? null : JsonSerializer.Deserialize<T>(json);
 
-    private bool TryReplace(ReservationKey key, string before, string after) => before == after || Execute($"""
+    private bool TryReplace(ReservationKey key, string before, string after) => before == after || Write(key, after, $"""
         UPDATE Claims SET Json = {after}
         WHERE Cluster = {key.Cluster} AND Kind = {key.Kind} AND Subject = {key.Subject} AND Json = {before}
         """);
 
     private string? ReadJson(ReservationKey key)
     {
+        if (databases is UnsavedRecords unsaved && unsaved.Reservations.TryGetValue(key, out var json))
+            return json;
+
         using var database = databases.CreateDbContext();
         return RecordQueries.Of(database).Reservation(database, key.Cluster, key.Kind, key.Subject);
     }
 
-    private bool Execute(FormattableString statement)
+    private bool Write(ReservationKey key, string? json, FormattableString statement)
     {
+        if (databases is UnsavedRecords unsaved)
+        {
+            unsaved.Reservations[key] = json;
+            return true;
+        }
+
         using var database = databases.CreateDbContext();
         return database.Database.ExecuteSql(statement) > 0;
     }

@@ -4,7 +4,7 @@ namespace Masterplan.Activities.Clusters.Records;
 /// The state of each cluster's last upgrade.
 /// Format 3 kept it as a secret, which no SQL script can decrypt. So it moves at its next change.
 /// </summary>
-internal sealed class UpgradeRecords(ReservationBook reservations, ISecretStore secrets)
+internal sealed class UpgradeRecords(ReservationBook reservations, ISecretStore secrets) : IStoresRecords
 {
     /// <summary>Null until the cluster's first upgrade.</summary>
     public UpgradeRecord? Find(string cluster) =>

@@ -29,9 +29,12 @@ internal static class EtcdLeadership
     /// <summary>A failure only warns, because a restart may be what repairs the member.</summary>
     public static async Task HandOverAsync(ClusterScope scope, INode node, string stopping)
     {
-        if (scope.Preview is not null || !HasPeers(scope, stopping))
-            return;
+        if (HasPeers(scope, stopping))
+            await scope.SideEffectAsync(() => MoveLeaderAsync(scope, node, stopping));
+    }
 
+    private static async Task MoveLeaderAsync(ClusterScope scope, INode node, string stopping)
+    {
         var held = await scope.HeldAsync();
         var masters = held.MasterAddresses(scope.Plan);
         var etcd = new EtcdCtl(node, EtcdCluster.Kubernetes, masters);

@@ -93,7 +93,7 @@ public sealed class JoinEtcd : NodeActivity, IPreviewed, IOnlyChanges
         // If the deleted machine has never joined, etcd still lists its predecessor.
         var stored = await scope.Registry.NodeAsync(scope.Cluster, name, scope.CancellationToken);
         var hasJoined = stored.ConfiguredAt is not null || stored.ReadEtcdJoins().Count > 0;
-        if (hasJoined && scope.Preview!.FindDeleted(name)?.NodeAddress(scope.Plan) is { } address)
+        if (hasJoined && scope.FindDeleted(name)?.NodeAddress(scope.Plan) is { } address)
         {
             await PreviewSuccessionAsync(scope, name, address);
             return;

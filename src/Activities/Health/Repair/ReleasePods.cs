@@ -18,7 +18,7 @@ public sealed class ReleasePods : NodeActivity, IPreviewed, IOnlyChanges
 {
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
-        var isStoppedInPlan = scope.Preview?.Visited.ContainsKey(typeof(StopInstance)) == true;
+        var isStoppedInPlan = scope.HasPassed<StopInstance>();
         if (!isStoppedInPlan && await new BrokenWorker(scope, name).FindInstanceAsync() is { State: not InstanceState.Stopped })
         {
             throw new NodeException($"The instance of '{name}' is not stopped, so its pods may still write to their volumes. "

@@ -61,41 +61,26 @@ internal sealed record MasterAttempt(string Run, string Node, DateTimeOffset At)
 internal sealed record FailedRepair(string Run, string Why, DateTimeOffset At);
 
 /// <summary>Stores one document for each cluster that has had a problem.</summary>
-internal sealed class RepairRecords(IDbContextFactory<ClusterDatabase> databases)
+internal sealed class RepairRecords(IDbContextFactory<ClusterDatabase> databases) : IStoresRecords
 {
     public async Task<RepairRecord> ReadAsync(string cluster, CancellationToken cancellationToken) =>
-        Parse(await ReadJsonAsync(NameOf(cluster), cancellationToken));
+        await databases.FindDocumentAsync<RepairRecord>(NameOf(cluster), cancellationToken) ?? new();
 
     /// <summary>Repeats the change if another run has written the document meanwhile. Returns the changed record.</summary>
     public async Task<RepairRecord> ChangeAsync(string cluster, Action<RepairRecord> change, CancellationToken cancellationToken)
     {
-        var name = NameOf(cluster);
-        while (true)
-        {
-            var before = await ReadJsonAsync(name, cancellationToken);
-            var record = Parse(before);
-            change(record);
-            var after = JsonSerializer.Serialize(record);
-            if (after == (before ?? JsonSerializer.Serialize(new RepairRecord())))
-                return record;
+        return await databases.ChangeDocumentAsync<RepairRecord>(NameOf(cluster), Change, cancellationToken) ?? new();
 
-            await using var database = await databases.CreateDbContextAsync(cancellationToken);
-            var written = await database.Database.ExecuteSqlAsync($"""
-                INSERT INTO Documents (Name, Json) VALUES ({name}, {after})
-                ON CONFLICT (Name) DO UPDATE SET Json = excluded.Json WHERE Documents.Json = {before ?? ""}
-                """, cancellationToken);
-            if (written > 0)
-                return record;
+        RepairRecord? Change(RepairRecord? stored)
+        {
+            var record = stored ?? new();
+            change(record);
+            var staysEmpty = stored is null && JsonSerializer.Serialize(record) == JsonSerializer.Serialize(new RepairRecord());
+            return staysEmpty ? null : record;
         }
     }
 
     private static string NameOf(string cluster) => $"{ClusterRegistry.RepairsOf(cluster)}record";
-
-    private static RepairRecord Parse(string? json) => json is null ? new() : JsonSerializer.Deserialize<RepairRecord>(json)!;
-
-    private Task<string?> ReadJsonAsync(string name, CancellationToken cancellationToken) => databases.UseAsync(
-        database => database.Documents.Where(row => row.Name == name).Select(row => row.Json).FirstOrDefaultAsync(cancellationToken),
-        cancellationToken);
 }
 
 internal static class ScopeRepairs
@@ -104,9 +89,7 @@ internal static class ScopeRepairs
         scope.Service<RepairRecords>().ReadAsync(scope.Cluster, scope.CancellationToken);
 
     public static Task<RepairRecord> ChangeRepairsAsync(this ClusterScope scope, Action<RepairRecord> change) =>
-        scope.Preview is null
-            ? scope.Service<RepairRecords>().ChangeAsync(scope.Cluster, change, scope.CancellationToken)
-            : scope.RepairsAsync();
+        scope.Service<RepairRecords>().ChangeAsync(scope.Cluster, change, scope.CancellationToken);
 
     /// <summary>Does nothing in a run that is no repair, such as a user's own workflow.</summary>
     public static Task NoteAsync(this ClusterScope scope, Func<RepairUnderWay, RepairUnderWay> change) => scope.ChangeRepairsAsync(

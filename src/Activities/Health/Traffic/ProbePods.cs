@@ -24,12 +24,12 @@ internal static class ProbePods
     public static TrafficPath PathOf(string node) => new(node, node, PathKinds.NewPod, TrafficPath.Works);
 
     /// <summary>Deletes the node's pod once in a step. Returns why it waits, or null if the successor runs or cannot exist.</summary>
-    public static async Task<string?> RenewAsync(ClusterScope scope, KubernetesApi api, string node)
+    public static async Task<string?> RenewAsync(ClusterScope scope, KubernetesApi api, string node) =>
+        scope.Plan.Spec.AddOns.TrafficProbe ? await scope.WaitAsync(() => ReplaceAsync(scope, api, node)) : null;
+
+    private static async Task<string?> ReplaceAsync(ClusterScope scope, KubernetesApi api, string node)
     {
         var token = scope.CancellationToken;
-        if (!scope.Plan.Spec.AddOns.TrafficProbe || scope.Preview is not null)
-            return null;
-
         var property = new StepProperty<string>($"ProbePod:{node}");
         var pods = await api.PodsAsync(All with { Fields = $"spec.nodeName={node}" }, token);
         var pod = pods.MaxBy(one => one.CreationTimestamp());

@@ -11,6 +11,8 @@ namespace Masterplan.Activities.Kubernetes.AddOns;
 /// </summary>
 internal static class AddOnInstaller
 {
+    private static readonly Progress NewKindsUnserved = Progress.NotYet("The API servers do not serve the new kinds of objects yet");
+
     /// <summary>The API server's words for a field that cannot change.</summary>
     private static readonly string[] OfFixedFields =
         ["immutable", "cannot change", "may not change", "may not be changed", "are forbidden"];
@@ -50,8 +52,10 @@ internal static class AddOnInstaller
         foreach (var expected in await addOn.DesiredAsync(scope, api))
         {
             var isKind = expected["kind"]!.GetValue<string>() == "CustomResourceDefinition";
-            if (hasNewKinds && !isKind && scope.Preview is null)
-                return Progress.NotYet("The API servers do not serve the new kinds of objects yet");
+            var serving = scope.WaitWhile(hasNewKinds && !isKind, NewKindsUnserved);
+            if (!serving.IsDone)
+                return serving;
+
             var path = ApiPath.Of(expected);
             var isDeleted = FutureCluster.HasDeleted(scope, FutureCluster.IdOf(expected));
             var live = isDeleted ? null : await api.GetAsync(path, scope.CancellationToken);
@@ -91,12 +95,11 @@ internal static class AddOnInstaller
     {
         if (live is not null
             && !live.IsAppliedByUs()
-            && scope.Preview is { Stored: { } stored } preview
+            && scope.SpecBeforePlan is { } stored
             && !addOn.IsWanted(stored))
         {
             var title = ManifestText.Title(expected);
-            preview.Losses.Enqueue(
-                new(LossKind.Workload, $"{title}/content", $"{title} exists, and is overwritten by the add-on {addOn.Name}."));
+            scope.Foresee(new(LossKind.Workload, $"{title}/content", $"{title} exists, and is overwritten by the add-on {addOn.Name}."));
         }
     }
 

@@ -44,8 +44,7 @@ internal static class GatewayDefinitions
                 ["metadata"] = new JsonObject { ["name"] = $"{plural}.{Group}" },
             };
             if (await api.GetAsync(ApiPath.Of(named), scope.CancellationToken) is not { } live)
-                missing.Add(
-                    scope.Preview is null ? await DownloadAsync(scope, UrlOf(plural), sha256) : named);
+                missing.Add(await scope.SideEffectAsync(() => DownloadAsync(scope, UrlOf(plural), sha256)) ?? named);
             else if (live["spec"]!["versions"]!.AsArray().All(version => (string?)version!["name"] != "v1"))
                 scope.Warn(
                     $"The CRD {plural}.{Group} lacks the version v1, so Traefik may serve no routes. "

@@ -65,7 +65,7 @@ internal static class IgnoredAnnotations
         if (protecting.Length > 0)
         {
             var text = $"{title} loses protection, because {controller} ignores {protecting}.";
-            scope.Preview!.Losses.Enqueue(new(LossKind.Workload, $"{title}/{protecting}", text));
+            scope.Foresee(new(LossKind.Workload, $"{title}/{protecting}", text));
         }
 
         if (others.Length > 0)

@@ -46,19 +46,21 @@ internal static class IngressHandover
         if (scope.Plan.Spec.AddOns.Ingress != IngressRules.Traefik
             || !await HasNginxThePortsAsync(scope, api))
             return null;
-        if (scope.Preview is null)
-            return await TraefikAddOn.StartingAsync(scope, api);
 
-        await ListUnservedAsync(scope, api, IngressRules.Nginx);
-        return null;
+        await scope.ForecastAsync(() => ListUnservedAsync(scope, api, IngressRules.Nginx));
+        return await scope.WaitAsync(() => TraefikAddOn.StartingAsync(scope, api));
     }
 
     public static async Task<string?> BeforeTraefikAsync(ClusterScope scope, KubernetesApi api, string? kind)
     {
-        if (scope.Preview is not null && kind == "Service")
-            await IgnoredAnnotations.PreviewMoveAsync(scope, api);
-        if (scope.Preview is not null)
-            return null;
+        if (kind == "Service")
+            await scope.ForecastAsync(() => IgnoredAnnotations.PreviewMoveAsync(scope, api));
+
+        return await scope.WaitAsync(() => WhyTraefikWaitsAsync(scope, api, kind));
+    }
+
+    private static async Task<string?> WhyTraefikWaitsAsync(ClusterScope scope, KubernetesApi api, string? kind)
+    {
         if (kind == "Service" && await HasNginxThePortsAsync(scope, api))
             return await TraefikAddOn.StartingAsync(scope, api) ?? "NGINX hands its ports to Traefik";
 
@@ -74,9 +76,9 @@ internal static class IngressHandover
         if (await api.GetAsync(TraefikPorts, token) is null)
             return null;
 
-        if (scope.Preview is not null)
-            await ListUnservedAsync(scope, api, IngressRules.Traefik);
-        else if (scope.Plan.Workers.Count > 0 && !await IsNginxReadyAsync(api, token))
+        await scope.ForecastAsync(() => ListUnservedAsync(scope, api, IngressRules.Traefik));
+        var isStarting = scope.Plan.Workers.Count > 0 && await scope.ObserveAsync(async () => !await IsNginxReadyAsync(api, token));
+        if (isStarting)
             return "Traefik serves until NGINX is ready";
 
         await scope.ChangeAsync(
@@ -107,7 +109,7 @@ internal static class IngressHandover
         foreach (var name in names)
         {
             var text = $"{name} belongs to {leaving}, which gets no more requests from outside.";
-            scope.Preview!.Losses.Enqueue(new(LossKind.Workload, $"{name}/requests", text));
+            scope.Foresee(new(LossKind.Workload, $"{name}/requests", text));
         }
     }
 

@@ -67,12 +67,12 @@ public sealed class SpreadAddOns : ClusterActivity, IPreviewed, IOnlyChanges
             await CoreDnsAddOn.ResizeAsync(scope, api);
 
         var nodes = await api.NodesAsync(scope.CancellationToken);
-        var drains = scope.Preview!.Changes.Any(change => change.Data.Verb == Verbs.Cordon);
+        var drains = scope.PlannedChanges.Any(change => change.Data.Verb == Verbs.Cordon);
         if (nodes.Count == 0 || drains)
             return;
 
         // A machine that an earlier run has created replaces the Node object of its predecessor.
-        var stale = scope.Preview.Changes
+        var stale = scope.PlannedChanges
             .Where(change => change.Data is { Verb: Verbs.Delete, Kind: Subjects.Node })
             .Select(change => change.Data.Name);
         var kept = nodes

@@ -46,7 +46,7 @@ public sealed class WaitForAddOns : ClusterActivity, IPreviewed
     /// </summary>
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
-        if (scope.Preview!.Stored is null)
+        if (scope.SpecBeforePlan is null)
             return;
 
         foreach (var (id, item, _) in FutureCluster.Now(scope).Objects.Where(change => change.IsOfAddOn))

@@ -18,7 +18,7 @@ internal sealed class Adoption(ClusterScope scope, ClusterObjects objects, Owner
             return taken.ConvertAll(one => $"{one.Subject} exists, and Masterplan did not install it. {Remedy}");
 
         foreach (var (subject, loss) in taken)
-            scope.Preview?.Losses.Enqueue(new(LossKind.Workload, $"{subject}/owner", $"{subject} is adopted by {inventory.Title}. {loss}"));
+            scope.Foresee(new(LossKind.Workload, $"{subject}/owner", $"{subject} is adopted by {inventory.Title}. {loss}"));
 
         return [];
     }
@@ -77,8 +77,8 @@ internal sealed class Adoption(ClusterScope scope, ClusterObjects objects, Owner
         var handover = Handover.Find(found.Live, ManifestInstaller.Manager, Handover.Installers);
         var surplus = handover?.Surplus(desired).Where(path => path.Split('.')[0] != "metadata");
         var fields = string.Join(", ", surplus ?? []);
-        if (fields.Length > 0 && scope.Preview is not null)
-            scope.Warn($"{found.Key} keeps these fields of its earlier installation: {fields}.");
+        if (fields.Length > 0)
+            scope.WarnAhead($"{found.Key} keeps these fields of its earlier installation: {fields}.");
     }
 
     /// <summary>The objects of add-ons have a refusal of their own.</summary>

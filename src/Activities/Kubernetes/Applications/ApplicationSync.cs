@@ -11,10 +11,11 @@ internal sealed class ApplicationSync(ClusterScope scope, KubernetesApi api, IRe
     private static readonly StepProperty<int> FinishedProperty = new("FinishedEntries");
     private static readonly StepProperty<string> AwaitedProperty = new("AwaitedInventory");
 
-    private readonly int _finished = scope.Preview is null ? scope.Context.Get(FinishedProperty) : 0;
     private readonly ClusterObjects _objects = new(scope, api);
     private readonly List<ApplicationSpec> _entries = ApplicationRules.InOrder(scope.Plan.Spec);
     private readonly Dictionary<string, List<JsonObject>> _manifests = new(StringComparer.Ordinal);
+
+    private int Finished => scope.Context.Get(FinishedProperty);
 
     public static async Task AdvanceAsync(ClusterScope scope)
     {
@@ -29,7 +30,7 @@ internal sealed class ApplicationSync(ClusterScope scope, KubernetesApi api, IRe
     /// <summary>Most attempts find the same rollout unfinished, and need no look at the other entries.</summary>
     private static async Task KeepWaitingAsync(ClusterScope scope, KubernetesApi api)
     {
-        if (scope.Preview is not null || scope.Context.Get(AwaitedProperty) is not { } path)
+        if (scope.Context.Get(AwaitedProperty) is not { } path)
             return;
         if (await Inventory.FindAsync(api, path, scope.CancellationToken) is { IsReady: false } awaited)
             await NamingAsync(awaited, new(scope), () => Rollouts.WaitAsync(scope, new(scope, api), awaited.Objects));
@@ -92,7 +93,7 @@ internal sealed class ApplicationSync(ClusterScope scope, KubernetesApi api, IRe
             inventory.IsOnce = entry.Mode == ApplicationSpec.Once;
             inventory.DeletesData = entry.DeleteData;
             await NamingAsync(inventory, secrets, () => SyncAsync(entry, inventory, secrets, owners));
-            if (scope.Preview is null && position >= _finished)
+            if (position >= Finished)
             {
                 scope.Context.Set(FinishedProperty, position + 1);
                 DurableActivity.RenewDeadline(scope.Context);
@@ -125,7 +126,7 @@ internal sealed class ApplicationSync(ClusterScope scope, KubernetesApi api, IRe
     private Inventory InventoryOf(ApplicationSpec entry) => inventories.FirstOrDefault(held => held.IsOf(entry))
         ?? new() { Name = entry.Name, IsChart = entry is ChartSpec, Namespace = entry is ChartSpec ? entry.Namespace : "" };
 
-    private bool IsFinished(int position, Inventory inventory) => position < _finished && inventory.IsReady;
+    private bool IsFinished(int position, Inventory inventory) => position < Finished && inventory.IsReady;
 
     private bool IsHandedOver(ApplicationSpec entry) => entry.Mode == ApplicationSpec.Once && InventoryOf(entry).IsReady;
 
@@ -180,20 +181,21 @@ internal sealed class ApplicationSync(ClusterScope scope, KubernetesApi api, IRe
             new SparedObjects(scope).Remove([SparedObjects.KeyOf(inventory), .. wanted]);
             await inventory.SaveAsync(scope, api);
             var waits = entry.Wait && scope.Plan.Workers.Count > 0;
-            if (!inventory.IsReady && scope.Preview is not null)
-            {
-                await _objects.Checks.CheckPodsAsync(wanted, inventory.Title, waits);
-            }
-            else if (!inventory.IsReady && waits)
-            {
-                scope.Context.Set(AwaitedProperty, inventory.Path);
-                await Rollouts.WaitAsync(scope, _objects, wanted);
-            }
+            if (!inventory.IsReady)
+                await scope.ForecastAsync(() => _objects.Checks.CheckPodsAsync(wanted, inventory.Title, waits));
+            if (!inventory.IsReady && waits)
+                await scope.WaitAsync(() => WaitForRolloutsAsync(inventory));
 
             inventory.IsReady = true;
         }
 
         await inventory.SaveAsync(scope, api);
+    }
+
+    private async Task WaitForRolloutsAsync(Inventory inventory)
+    {
+        scope.Context.Set(AwaitedProperty, inventory.Path);
+        await Rollouts.WaitAsync(scope, _objects, inventory.Objects);
     }
 
     private async Task<List<ObjectKey>?> ApplyAsync(ApplicationSpec entry, Inventory inventory, OwnSecrets secrets, Owners owners)

@@ -15,7 +15,7 @@ public sealed class ApplyManifestsAndCharts : ClusterActivity, IPreviewed, IOnly
 
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
-        if (scope.Preview!.Unreached.ContainsKey(Preview.Api))
+        if (scope.Unreached.Contains(Preview.Api))
             return;
 
         await AttemptAsync(scope);

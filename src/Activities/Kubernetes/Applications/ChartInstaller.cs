@@ -28,13 +28,15 @@ internal sealed class ChartInstaller(ClusterScope scope, ClusterObjects objects,
         {
             var verb = history.Exists(release => release.WasDeployed) ? Verbs.Upgrade : Verbs.Install;
             var source = chart.Url.Length > 0 ? PinnedDownloads.Shown(chart.Url) : $"{chart.ChartName()} {chart.Version}";
+            await scope.ForecastAsync(() => ForecastAsync(chart, history));
             await scope.ChangeAsync(
                 [Change.Of(verb, Subjects.Chart, $"{chart.Namespace}/{inventory.Name}", detail: source)],
                 () => InstallAsync(chart, secrets.Expand(chart.Values.ToJson()), history));
             objects.Rediscover();
-            if (scope.Preview is not null)
-                return Previewed(chart, history);
-            history = await HistoryAsync();
+            if (await scope.ObserveAsync(HistoryAsync) is not { } installed)
+                return null;
+
+            history = installed;
             (inventory.Digest, inventory.Revision) = (digest, history[^1].Revision);
             inventory.Objects = [.. history[^1].Keys.Union(inventory.Objects)];
             await inventory.SaveAsync(scope, objects.Api);
@@ -69,7 +71,7 @@ internal sealed class ChartInstaller(ClusterScope scope, ClusterObjects objects,
             FutureCluster.Of(scope)?.NoteDeleted(found.Key.Id());
             await DependentData.PreviewAsync(scope, objects.Api, found);
             if (key is { Group: "", Kind: "Secret" })
-                scope.Preview?.Losses.Enqueue(new(LossKind.Workload, $"{key}", $"{key} of {inventory.Title} is deleted."));
+                scope.Foresee(new(LossKind.Workload, $"{key}", $"{key} of {inventory.Title} is deleted."));
         }
 
         var removal = Change.Of(Verbs.Remove, Subjects.Chart, $"{inventory.Namespace}/{inventory.Name}");
@@ -81,21 +83,18 @@ internal sealed class ChartInstaller(ClusterScope scope, ClusterObjects objects,
         });
     }
 
-    private List<ObjectKey>? Previewed(ChartSpec chart, List<HelmRelease> history)
+    private async Task ForecastAsync(ChartSpec chart, List<HelmRelease> history)
     {
         if (chart.Adopt)
             scope.Warn($"Chart '{chart.Name}' has adopt: true, so it takes over existing objects with the names of its own.");
         FutureCluster.Of(scope)!.NoteUnknown(chart.Namespace);
-        scope.Preview!.Effects.Enqueue(
-            $"Helm renders {inventory.Title} only in the run, so its objects and pods are not checked.");
+        await scope.DescribeAsync($"Helm renders {inventory.Title} only in the run, so its objects and pods are not checked.");
         if (inventory.DeletesData && history.Count > 0 && inventory.Objects.Where(key => key.HoldsData()).ToList() is [_, ..] data)
         {
             var titles = string.Join(", ", data.Select(key => $"{key.Kind} {key.Name}"));
             var loss = $"These are deleted with their data, if {inventory.Title} no longer has them: {titles}.";
-            scope.Preview!.Losses.Enqueue(new(LossKind.StoredObject, $"Chart {inventory.Namespace}/{inventory.Name}/{titles}", loss));
+            scope.Foresee(new(LossKind.StoredObject, $"Chart {inventory.Namespace}/{inventory.Name}/{titles}", loss));
         }
-
-        return null;
     }
 
     private Task<List<HelmRelease>> HistoryAsync() => HelmRelease.HistoryAsync(objects.Api, inventory, scope.CancellationToken);
@@ -104,9 +103,9 @@ internal sealed class ChartInstaller(ClusterScope scope, ClusterObjects objects,
     private async Task<List<HelmRelease>> SettledHistoryAsync()
     {
         var history = await HistoryAsync();
-        if (scope.Preview is not null || history is not [.., { IsUnfinished: true } unfinished])
+        if (history is not [.., { IsUnfinished: true } unfinished])
             return history;
-        await _helm.WaitForEndAsync(unfinished, isOwn: inventory.IsChanging);
+        await scope.WaitAsync(() => _helm.WaitForEndAsync(unfinished, isOwn: inventory.IsChanging));
         // It may have finished since the first look.
         return await HistoryAsync();
     }

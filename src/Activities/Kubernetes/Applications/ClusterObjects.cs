@@ -88,8 +88,7 @@ internal sealed class ClusterObjects(ClusterScope scope, KubernetesApi api)
         var result = desired;
         if (found.Live is { } live)
         {
-            if (live["metadata"]!["deletionTimestamp"] is not null && scope.Preview is null)
-                throw new NotYetException($"{found.Key} is still being deleted");
+            scope.PostponeWhile(live["metadata"]!["deletionTimestamp"] is not null, $"{found.Key} is still being deleted");
             if (!isChanged && handover is null && ObjectDrift.IsAsDesired(desired, live))
                 return;
             // Only the server knows its defaults, and that 0.5 and 500m are the same.
@@ -102,10 +101,12 @@ internal sealed class ClusterObjects(ClusterScope scope, KubernetesApi api)
                 return;
         }
 
-        if (scope.Preview is not null)
+        await scope.ForecastAsync(async () =>
+        {
             await Checks.CheckAsync(result, found, owner);
-        if (scope.Preview is not null && found.Key is { Group: "networking.k8s.io", Kind: "Ingress" })
-            IgnoredAnnotations.PreviewChange(scope, result, found.Live);
+            if (found.Key is { Group: "networking.k8s.io", Kind: "Ingress" })
+                IgnoredAnnotations.PreviewChange(scope, result, found.Live);
+        });
 
         var verb = isChanged && fields is not null ? Verbs.Update : Verbs.Apply;
         var change = ObjectKey.Of(item, "").ChangeBy(verb, owner) with { Fields = fields };
@@ -222,7 +223,7 @@ internal sealed class ClusterObjects(ClusterScope scope, KubernetesApi api)
 
     private bool IsOfAddOn(string path, JsonObject? live)
     {
-        var planned = scope.Preview?.Changes.Select(change => change.Data).LastOrDefault(change =>
+        var planned = scope.PlannedChanges.Select(change => change.Data).LastOrDefault(change =>
             change is { Kind: Subjects.ApiPath, Verb: Verbs.Apply or Verbs.Delete } && change.Name == path);
         return planned is null ? live.IsAppliedByUs() : planned.Verb == Verbs.Apply;
     }

@@ -9,9 +9,12 @@ internal static class DependentData
 {
     private const string Policy = "persistentVolumeClaimRetentionPolicy";
 
-    public static async Task PreviewAsync(ClusterScope scope, KubernetesApi api, FoundObject found)
+    public static Task PreviewAsync(ClusterScope scope, KubernetesApi api, FoundObject found) =>
+        scope.ForecastAsync(() => ListLossesAsync(scope, api, found));
+
+    private static async Task ListLossesAsync(ClusterScope scope, KubernetesApi api, FoundObject found)
     {
-        if (scope.Preview is not { } preview || !(found.Key.IsNamespace() || DeletesClaims(found)))
+        if (!found.Key.IsNamespace() && !DeletesClaims(found))
             return;
 
         var space = found.Key.IsNamespace() ? found.Key.Name : found.Key.Namespace;
@@ -20,7 +23,7 @@ internal static class DependentData
         {
             var claim = $"PersistentVolumeClaim {space}/{name}";
             if (found.Key.IsNamespace() || IsClaimOf(found, name))
-                preview.Losses.Enqueue(new(LossKind.StoredObject, claim, $"{claim} goes with {found.Key}, and its data too."));
+                scope.Foresee(new(LossKind.StoredObject, claim, $"{claim} goes with {found.Key}, and its data too."));
         }
     }
 

@@ -84,7 +84,7 @@ internal sealed class Inventory
     public async Task SaveAsync(ClusterScope scope, KubernetesApi api)
     {
         var json = JsonSerializer.Serialize(this);
-        if (scope.Preview is not null || json == _stored)
+        if (json == _stored)
             return;
         var secret = new JsonObject
         {
@@ -93,8 +93,11 @@ internal sealed class Inventory
             ["metadata"] = new JsonObject { ["name"] = SecretName, ["labels"] = new JsonObject { [Label] = "true" } },
             ["data"] = new JsonObject { ["inventory"] = Convert.ToBase64String(Encoding.UTF8.GetBytes(json)) },
         };
-        await api.ApplyAsync(Path, secret, scope.CancellationToken);
-        _stored = json;
+        await scope.SideEffectAsync(async () =>
+        {
+            await api.ApplyAsync(Path, secret, scope.CancellationToken);
+            _stored = json;
+        });
     }
 
     private static Inventory Read(JsonObject secret)

@@ -59,9 +59,9 @@ internal sealed class ManifestInstaller(ClusterScope scope, ClusterObjects objec
     }
 
     /// <summary>An earlier entry may have brought the namespace, with its labels.</summary>
-    private void NoteNamespace(ApplicationSpec entry, JsonObject space)
+    private void NoteNamespace(FutureCluster future, ApplicationSpec entry, JsonObject space)
     {
-        var (future, moment) = (FutureCluster.Of(scope)!, FutureCluster.Now(scope));
+        var moment = FutureCluster.Now(scope);
         if (moment.Find(FutureCluster.IdOf(space))?.Content is not null)
             return;
 
@@ -78,14 +78,13 @@ internal sealed class ManifestInstaller(ClusterScope scope, ClusterObjects objec
             return;
 
         var live = await objects.Api.GetAsync(path, scope.CancellationToken);
-        if (scope.Preview is null && live.Field("metadata.deletionTimestamp") is not null)
-            throw new NotYetException($"Namespace '{name}' is still being deleted");
+        scope.PostponeWhile(live.Field("metadata.deletionTimestamp") is not null, $"Namespace '{name}' is still being deleted");
         if (live is not null && !FutureCluster.HasDeleted(scope, ObjectKey.OfNamespace(name).Id()))
             return;
 
         var space = new JsonObject { ["apiVersion"] = "v1", ["kind"] = "Namespace", ["metadata"] = new JsonObject { ["name"] = name } };
-        if (scope.Preview is not null)
-            NoteNamespace(entry, space);
+        if (FutureCluster.Of(scope) is { } future)
+            NoteNamespace(future, entry, space);
 
         await scope.ChangeAsync([ObjectKey.OfNamespace(name).ChangeBy(Verbs.Create)],
             () => objects.Api.ApplyAsAsync(Manager, path, space, isDryRun: false, scope.CancellationToken));

@@ -32,8 +32,7 @@ internal sealed class Pruner(ClusterScope scope, ClusterObjects objects, Owners 
         await scope.ChangeAsync(
             [Change.Of(Verbs.Delete, Subjects.Inventory, inventory.Name, cause: inventory.Title)],
             () => objects.Api.DeleteAsync(inventory.Path, scope.CancellationToken));
-        if (scope.Preview is null)
-            DurableActivity.RenewDeadline(scope.Context);
+        DurableActivity.RenewDeadline(scope.Context);
     }
 
     public async Task PruneStaleAsync(Inventory inventory)
@@ -45,8 +44,7 @@ internal sealed class Pruner(ClusterScope scope, ClusterObjects objects, Owners 
 
         inventory.Stale = [];
         await inventory.SaveAsync(scope, objects.Api);
-        if (scope.Preview is null)
-            DurableActivity.RenewDeadline(scope.Context);
+        DurableActivity.RenewDeadline(scope.Context);
     }
 
     /// <summary>Deletes in reverse, and waits for each object, because its finalizer may need an earlier one.</summary>
@@ -94,7 +92,7 @@ internal sealed class Pruner(ClusterScope scope, ClusterObjects objects, Owners 
                 () => objects.Api.DeleteInBackgroundAsync(found.Path, scope.CancellationToken));
         }
 
-        if (scope.Preview is null && await objects.Api.GetAsync(found.Path, scope.CancellationToken) is { } ending)
+        if (await scope.ObserveAsync(() => objects.Api.GetAsync(found.Path, scope.CancellationToken)) is { } ending)
         {
             var finalizers = string.Join(", ", ending["metadata"]!["finalizers"] as JsonArray ?? []);
             throw new NotYetException($"{found.Key} is still being deleted{(finalizers.Length > 0 ? $" (finalizers: {finalizers})" : "")}");

@@ -31,7 +31,7 @@ internal sealed class SparedObjects(ClusterScope scope)
         foreach (var key in keys)
             isChanged |= change(key);
 
-        if (isChanged && scope.Preview is null)
+        if (isChanged)
             _store.Write(_name, JsonSerializer.SerializeToUtf8Bytes(Keys));
     }
 }

@@ -19,7 +19,7 @@ internal static class StricterPodSecurity
     /// <summary>Follows the manifests of the plan, which may correct a workload or label its namespace.</summary>
     public static async Task WarnAsync(ClusterScope scope)
     {
-        var (before, after) = (scope.Preview!.Stored?.Kubernetes.PodSecurity, scope.Plan.Spec.Kubernetes.PodSecurity);
+        var (before, after) = (scope.SpecBeforePlan?.Kubernetes.PodSecurity, scope.Plan.Spec.Kubernetes.PodSecurity);
         if (before is null || (before.Level == after.Level && !before.AllExempt().Except(after.AllExempt()).Any()))
             return;
 

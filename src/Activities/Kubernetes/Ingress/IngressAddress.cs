@@ -71,14 +71,14 @@ internal static class IngressAddress
             return Progress.Done;
 
         var found = instance is null ? null : await scope.Cloud.Instances.FindAsync(instance.Value, scope.CancellationToken);
-        var isAssumed = scope.Preview?.Part<AssumedAttachments>().Nodes.Remove(node) == true;
+        var isAssumed = scope.Assumed<AssumedAttachments>()?.Nodes.Remove(node) == true;
         if (isAssumed || (found is { IsLeaving: false } && found.Has(Guid.Parse(id))))
         {
             scope.Context.Set(DetachedAt, "");
             return await DetachAsync(scope, Guid.Parse(id), [found ?? new() { Name = node }]);
         }
 
-        return IsInGrace(scope, DetachedAt) ? CloudOrders.Wait($"Worker '{node}' answers its last requests") : Progress.Done;
+        return WaitForGrace(scope, DetachedAt, $"Worker '{node}' answers its last requests");
     }
 
     public static Task<Progress> DetachAsync(ClusterScope scope, Guid ip, IReadOnlyList<Instance> workers) =>
@@ -89,9 +89,12 @@ internal static class IngressAddress
     public static bool Has(this Instance instance, Guid ip) => instance.ElasticIps.Any(attached => attached.Id == ip);
 
     /// <summary>The grace begins at the first call after the step has set the property to an empty string.</summary>
-    public static bool IsInGrace(ClusterScope scope, StepProperty<string> property)
+    public static Progress WaitForGrace(ClusterScope scope, StepProperty<string> property, string waiting) =>
+        scope.WaitWhile(IsInGrace(scope, property), CloudOrders.Wait(waiting));
+
+    private static bool IsInGrace(ClusterScope scope, StepProperty<string> property)
     {
-        if (scope.Preview is not null || scope.Context.Get(property) is not { } began)
+        if (scope.Context.Get(property) is not { } began)
             return false;
 
         var now = scope.Clock.GetUtcNow().ToUnixTimeMilliseconds();

@@ -43,17 +43,17 @@ public sealed class PublishIngress : CloudActivity, IPreviewed
     /// <summary>After a cancelled move, the spec names Traefik while NGINX still serves.</summary>
     private static async Task<bool> HasTraefikAsync(ClusterScope scope) =>
         IngressAddress.IsTraefik(scope)
-        && (scope.Preview is not null || !await IngressHandover.HasNginxThePortsAsync(scope, await scope.AnyApiServerAsync()));
+        && !await scope.ObserveAsync(async () => await IngressHandover.HasNginxThePortsAsync(scope, await scope.AnyApiServerAsync()));
 
     private static async Task<Progress> AttachAsync(ClusterScope scope, Guid ip)
     {
         var configured = (await scope.NodesAsync()).Where(row => row.ConfiguredAt is not null).Select(row => row.Name).ToHashSet();
-        var assumed = scope.Preview?.Part<AssumedAttachments>().Nodes;
+        var assumed = scope.Assumed<AssumedAttachments>()?.Nodes;
         var missing = (await WorkersAsync(scope))
             .Where(worker => worker.State.IsPoweredOn() && !worker.Has(ip))
             .Where(worker => assumed?.Add(worker.Name) ?? configured.Contains(worker.Name))
             .ToList();
-        if (missing.Count > 0 && scope.Preview is null)
+        if (missing.Count > 0)
             scope.Context.Set(ServingSince, "");
 
         return await CloudOrders.ChangeAllAsync(scope, missing,
@@ -72,7 +72,7 @@ public sealed class PublishIngress : CloudActivity, IPreviewed
             scope.Warn($"{starting}. The elastic IP sends no requests there until it is.");
         }
 
-        return IngressAddress.IsInGrace(scope, ServingSince) ? CloudOrders.Wait("Exoscale checks the new workers") : Progress.Done;
+        return IngressAddress.WaitForGrace(scope, ServingSince, "Exoscale checks the new workers");
     }
 
     private static async Task<Progress> ReleaseAsync(ClusterScope scope, ElasticIp? ip)

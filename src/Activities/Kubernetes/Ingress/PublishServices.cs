@@ -63,7 +63,7 @@ public sealed class PublishServices : CloudActivity, IPreviewed
             await scope.ChangeAsync([listed], () => change.ApplyAsync(api, scope.CancellationToken));
         }
 
-        if (scope.Preview is null || !FutureCluster.Now(scope).Changes("Service"))
+        if (!FutureCluster.HasChanged(scope, "Service"))
             WarnOfRefusals(scope, decided);
         return Progress.Done;
     }
@@ -117,8 +117,7 @@ public sealed class PublishServices : CloudActivity, IPreviewed
     private static async Task<Progress> ReleaseAsync(ClusterScope scope, List<ElasticIp> surplus)
     {
         foreach (var ip in surplus)
-            scope.Preview?.Losses.Enqueue(
-                new(LossKind.Address, $"{ip.Id}", $"The address {ip.Ip} of Service '{ServiceOf(scope, ip)}' is released."));
+            scope.Foresee(new(LossKind.Address, $"{ip.Id}", $"The address {ip.Ip} of Service '{ServiceOf(scope, ip)}' is released."));
         var held = (await WorkersAsync(scope))
             .SelectMany(worker => surplus.Where(ip => worker.ElasticIps.Any(held => held.Id == ip.Id))
                 .Select(ip => (Ip: ip, Worker: worker))).ToList();

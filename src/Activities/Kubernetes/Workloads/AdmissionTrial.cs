@@ -33,7 +33,7 @@ internal static class AdmissionTrial
     /// </summary>
     public static bool HasSameServers(ClusterScope scope)
     {
-        if (scope.Preview!.Stored?.Kubernetes is not { } now)
+        if (scope.SpecBeforePlan?.Kubernetes is not { } now)
             return false;
 
         var then = scope.Plan.Spec.Kubernetes;
@@ -58,7 +58,7 @@ internal static class AdmissionTrial
     /// Whether the plan has deleted a Service, policy or user of a quota that may cause the refusal.
     /// </summary>
     public static bool MayBeLifted(ClusterScope scope, string space, KubernetesException refusal) =>
-        scope.Preview is not null
+        FutureCluster.Of(scope) is not null
         && refusal.Answer is var (status, text)
         && MayBeLifted(scope, space, new TrialRefusal(CauseOf(status, text), text));
 

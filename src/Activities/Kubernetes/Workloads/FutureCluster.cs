@@ -19,7 +19,9 @@ internal sealed class FutureCluster
     public ClusterPlan? Labelled { get; set; }
 
     /// <summary>Null in a run.</summary>
-    public static FutureCluster? Of(ClusterScope scope) => scope.Preview?.Part<FutureCluster>();
+    public static FutureCluster? Of(ClusterScope scope) => scope.Assumed<FutureCluster>();
+
+    public static bool HasChanged(ClusterScope scope, string kind) => Of(scope) is not null && Now(scope).Changes(kind);
 
     public static ClusterMoment Now(ClusterScope scope)
     {

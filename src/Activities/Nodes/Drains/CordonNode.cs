@@ -43,10 +43,6 @@ public sealed class CordonNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrup
             return Progress.Done;
 
         var hooks = new TurnHooks(scope, TurnHooks.Removal);
-        if (scope.Preview is null)
-            return await hooks.BeforeAsync(name);
-
-        await hooks.PreviewAsync(name, HookPhase.Before);
-        return Progress.Done;
+        return await scope.WorkAsync(() => hooks.BeforeAsync(name), forecast: () => hooks.PreviewAsync(name, HookPhase.Before));
     }
 }

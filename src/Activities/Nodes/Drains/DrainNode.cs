@@ -72,6 +72,6 @@ public sealed class DrainNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrupt
             return;
 
         foreach (var loss in await DiskData.LossesAsync(api, name, withFolders: true, scope.CancellationToken))
-            scope.Preview!.Losses.Enqueue(loss);
+            scope.Foresee(loss);
     }
 }

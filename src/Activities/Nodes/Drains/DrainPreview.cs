@@ -23,13 +23,13 @@ internal sealed class DrainPreview
     /// <summary>How many nodes are away together.</summary>
     public int AtOnce { get; set; } = 1;
 
-    public static DrainPreview Of(ClusterScope scope) => scope.Preview!.Part<DrainPreview>();
+    public static DrainPreview Of(ClusterScope scope) => scope.Assumed<DrainPreview>()!;
 
     public async Task AddAsync(ClusterScope scope, string name)
     {
         if (await scope.FindApiServerAsync() is not { } api)
         {
-            scope.Preview!.Losses.Enqueue(Loss.Unknown("The pods could not be listed, so more may be lost: No API server is ready."));
+            scope.Foresee(Loss.Unknown("The pods could not be listed, so more may be lost: No API server is ready."));
             return;
         }
 
@@ -40,7 +40,7 @@ internal sealed class DrainPreview
 
         var pods = await api.PodsOnAsync(name, scope.CancellationToken);
         foreach (var loss in DrainPlan.LossItems(pods))
-            scope.Preview!.Losses.Enqueue(loss);
+            scope.Foresee(loss);
 
         await scope.ListAsync([.. DrainPlan.Leaving(pods).Select(pod => NodeDrain.Eviction(pod, name))]);
         lock (_lock)
@@ -150,7 +150,7 @@ internal sealed class DrainPreview
 
     /// <summary>A reboot or a new machine usually repairs a worker that is cut off. An upgrade repairs only kube-proxy.</summary>
     private static bool IsRepaired(ClusterScope scope, string worker, CutOff cutOff) =>
-        scope.Preview!.GetsNewMachine(worker) || scope.Preview.Changes.Any(change => change.Data switch
+        scope.GetsNewMachine(worker) || scope.PlannedChanges.Any(change => change.Data switch
         {
             { Verb: Verbs.Reboot } => change.Data.Name == worker,
             { Verb: Verbs.Restart, Name: StaticPods.KubeProxy } => change.Data.Node == worker && cutOff.IsOnlyOfKubeProxy,
@@ -173,7 +173,7 @@ internal sealed class DrainPreview
 
             var runsNow = present.Nodes.Any(node => NodeFit.RunsDaemon(node, template));
             if (runsNow && !nodes.Exists(node => NodeFit.RunsDaemon(node, template)))
-                scope.Preview!.Losses.Enqueue(new(LossKind.Workload, $"{id}/nodes", $"{id} matches no node after the run."));
+                scope.Foresee(new(LossKind.Workload, $"{id}/nodes", $"{id} matches no node after the run."));
         }
     }
 

@@ -16,7 +16,7 @@ internal sealed record ExtraReplica(WorkloadId Workload, string Run, string Node
 internal sealed record SpareWorker(string Name, string Run);
 
 /// <summary>The reservations on what drains have added to a cluster.</summary>
-internal sealed class DrainRecords(ReservationBook reservations)
+internal sealed class DrainRecords(ReservationBook reservations) : IStoresRecords
 {
     public Task<IReadOnlyList<ExtraReplica>> ReplicasAsync(string cluster, CancellationToken cancellationToken) =>
         reservations.ListAsync<ExtraReplica>(cluster, ReservationKinds.Replicas, cancellationToken);

@@ -7,11 +7,12 @@ internal static class MachineLoss
 {
     public static async Task ConfirmAsync(ClusterScope scope, string node)
     {
-        if (scope.Preview is not null || await IsTemporaryAsync(scope, node))
+        if (await IsTemporaryAsync(scope, node))
             return;
 
+        // A plan names the loss at its end, when it knows whether the node gets a new machine.
         var loss = Loss.OfMachine(node, $"Instance '{node}' is deleted with everything on its disk.");
-        await DataLoss.OfResource($"Delete the machine of '{node}'", loss).ConfirmAsync(scope);
+        await scope.WaitAsync(() => DataLoss.OfResource($"Delete the machine of '{node}'", loss).ConfirmAsync(scope));
     }
 
     /// <summary>No plan lists a surge node, or a machine that the run itself has ordered.</summary>

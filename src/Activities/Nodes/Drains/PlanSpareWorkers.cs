@@ -31,10 +31,9 @@ public sealed class PlanSpareWorkers : ClusterActivity, IPreviewed
         if (spares.Shortage is { } shortage)
             scope.Warn(shortage);
 
-        if (scope.Preview is null)
-            Record(scope, spares.Workers);
-        else if (spares.LacksQuota)
-            scope.Warn("More surge nodes start if the quota has room when the run reaches the workers.");
+        scope.SideEffect(() => Record(scope, spares.Workers));
+        if (spares.LacksQuota)
+            scope.WarnAhead("More surge nodes start if the quota has room when the run reaches the workers.");
 
         scope.Context.Set(Spares, spares.Workers.Select(spare => spare.Name).ToList());
         scope.Context.Set(Pending, pending);

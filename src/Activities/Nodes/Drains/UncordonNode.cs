@@ -23,7 +23,8 @@ public sealed class UncordonNode : NodeActivity, IPreviewed, IOnlyChanges, IMayF
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope, string name)
     {
-        if (scope.Preview is null && await UnseenCommand.WaitAsync(scope, command => command.Node == name) is { IsDone: false } running)
+        var running = await scope.WaitAsync(() => UnseenCommand.WaitAsync(scope, command => command.Node == name));
+        if (!running.IsDone)
             return running;
 
         await UncordonAsync(scope, name, onlyOwn: OnlyOwn && scope.Preview is null);
@@ -48,8 +49,7 @@ public sealed class UncordonNode : NodeActivity, IPreviewed, IOnlyChanges, IMayF
             () => Cordon.RemoveAsync(api, node, scope.CancellationToken),
             isMade => isMade);
         BodyReservations.Of(scope)?.Forget(name);
-        if (scope.Preview is null)
-            reservation?.End(reservations, scope.Cluster);
+        reservation?.End(reservations, scope.Cluster);
     }
 
     async Task IPreviewed.PreviewAsync(ClusterScope scope)

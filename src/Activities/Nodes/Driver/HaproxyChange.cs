@@ -65,8 +65,10 @@ internal sealed class HaproxyChange(ClusterScope scope, INode node, NodeConfigur
                 return await HandOverAsync(pod, relay, isDue);
 
             await scope.RemoveAsync(node, [relay.Manifest.Path]);
-            if (scope.Preview is null)
-                return Progress.NotReady(node.Name, $"An earlier {relay.Name} on '{node.Name}' is stopping", UntilStopped);
+            var stopping = $"An earlier {relay.Name} on '{node.Name}' is stopping";
+            var stop = scope.Wait(() => Progress.NotReady(node.Name, stopping, UntilStopped));
+            if (!stop.IsDone)
+                return stop;
         }
 
         if (!isDue)
@@ -119,19 +121,11 @@ internal sealed class HaproxyChange(ClusterScope scope, INode node, NodeConfigur
             return hold;
 
         await StaticPodChange.StartAsync(scope, node, [pod]);
-        if (scope.Preview is null)
-            new ServiceGap(scope.Context).NoteStop();
-
+        new ServiceGap(scope.Context).NoteStop();
         return Progress.Done;
     }
 
-    private Progress HoldCancel()
-    {
-        if (scope.Preview is not null)
-            return Progress.Done;
-
-        return new ServiceGap(scope.Context).Open($"haproxy on '{node.Name}' is being replaced");
-    }
+    private Progress HoldCancel() => scope.Wait(() => new ServiceGap(scope.Context).Open($"haproxy on '{node.Name}' is being replaced"));
 
     /// <summary>The kubelet starts a pod only after its predecessor with the same name has ended.</summary>
     private async Task<Progress> WaitUntilBothListenAsync(StaticPod newer)
@@ -139,10 +133,10 @@ internal sealed class HaproxyChange(ClusterScope scope, INode node, NodeConfigur
         var start = await StaticPodChange.WaitAsync(scope, node, [newer]);
         if (!start.IsDone)
             return start;
-        if (scope.Preview is not null || await CountListenersAsync() > 1)
-            return Progress.Done;
 
-        return Progress.NotReady(node.Name, $"Static pod '{newer.Name}' on '{node.Name}' does not listen yet");
+        return await scope.WaitAsync(async () => await CountListenersAsync() > 1
+            ? Progress.Done
+            : Progress.NotReady(node.Name, $"Static pod '{newer.Name}' on '{node.Name}' does not listen yet"));
     }
 
     /// <summary>An haproxy that does not run reads its files when it starts.</summary>

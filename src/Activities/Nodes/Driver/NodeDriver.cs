@@ -130,11 +130,10 @@ internal sealed class NodeDriver(ClusterScope scope, INode node, NodeConfigurati
         }
     }
 
-    private async Task<Progress> WaitAsync(Act act, List<StaticPod> pods)
-    {
-        if (scope.Preview is not null)
-            return Progress.Done;
+    private Task<Progress> WaitAsync(Act act, List<StaticPod> pods) => scope.WaitAsync(() => LookAsync(act, pods));
 
+    private async Task<Progress> LookAsync(Act act, List<StaticPod> pods)
+    {
         return act switch
         {
             Act.AwaitInfraEtcd => WaitForInfraEtcd(),

@@ -56,11 +56,10 @@ internal sealed class RestartQueue(ClusterScope scope)
     public Progress WaitForPlace(string node) => WaitAmong(Read(), node);
 
     /// <summary>Done once the node may restart. A node that is already broken needs no place.</summary>
-    public async Task<Progress> EnterAsync(INode node)
-    {
-        if (scope.Preview is not null)
-            return Progress.Done;
+    public Task<Progress> EnterAsync(INode node) => scope.WaitAsync(() => TakePlaceAsync(node));
 
+    private async Task<Progress> TakePlaceAsync(INode node)
+    {
         // After a pause or a crash, the node's place has expired, and another node may have taken it.
         var hasPlace = PlaceOf(node)?.ExpiresAt > Now;
         if (!hasPlace && await FindStoppedAsync(node) is not null)
@@ -75,9 +74,9 @@ internal sealed class RestartQueue(ClusterScope scope)
     /// </summary>
     public async Task<Progress> LeaveAsync(INode node, IReadOnlyList<StaticPod> pods, bool isUrgent = false)
     {
-        if (scope.Preview is not null || PlaceOf(node) is not { } place)
+        if (PlaceOf(node) is not { } place)
             return Progress.Done;
-        var waiting = await WaitForProgramsAsync(node, pods);
+        var waiting = await scope.WaitAsync(() => WaitForProgramsAsync(node, pods));
         if (!waiting.IsDone && !await IsOverdueAsync(place, isUrgent))
         {
             Take(node.Name, isRestarting: true);

@@ -15,10 +15,7 @@ internal sealed record TemplateTrial(bool HasAnswered, Dictionary<string, string
     /// <summary>A little longer than the wait for the first instance.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(15);
 
-    public static Task BeginAsync(ClusterScope scope, string template) =>
-        scope.Preview is null
-            ? ChangeAsync(scope, template, known => known ?? new(false, []))
-            : Task.CompletedTask;
+    public static Task BeginAsync(ClusterScope scope, string template) => ChangeAsync(scope, template, known => known ?? new(false, []));
 
     public static async Task EndAsync(ClusterScope scope, PlannedNode node) =>
         await ChangeAsync(
@@ -43,7 +40,7 @@ internal sealed record TemplateTrial(bool HasAnswered, Dictionary<string, string
     /// <summary>Null if the node may be ordered.</summary>
     public static async Task<string?> ObstacleAsync(ClusterScope scope, PlannedNode node)
     {
-        if (scope.Preview is not null || !await IsOpenAsync(scope, node))
+        if (!await IsOpenAsync(scope, node))
             return null;
 
         var first = await HasAnyNodeAnsweredAsync(scope)
@@ -76,6 +73,5 @@ internal sealed record TemplateTrial(bool HasAnswered, Dictionary<string, string
 
     private static Task<TemplateTrial?> ChangeAsync(
         ClusterScope scope, string? template, Func<TemplateTrial?, TemplateTrial?> change) =>
-        scope.Service<IDbContextFactory<ClusterDatabase>>().ChangeDocumentAsync(
-            $"templates/{template}", change, scope.CancellationToken);
+        scope.Databases.ChangeDocumentAsync($"templates/{template}", change, scope.CancellationToken);
 }

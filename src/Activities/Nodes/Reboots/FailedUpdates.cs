@@ -28,8 +28,7 @@ internal static class FailedUpdates
     {
         if (scope.Context.TryGetWorkflowInput<bool>(UpdateTrial.RetryInput, out var isRetry) && isRetry)
         {
-            if (scope.Preview is null)
-                await UpdateTrial.ForgetAllAsync(scope);
+            await UpdateTrial.ForgetAllAsync(scope);
             return [];
         }
 
@@ -43,7 +42,7 @@ internal static class FailedUpdates
                 failed.Add(trial with { Failure = failure });
 
             // A node that is merely away may still return.
-            if (scope.Preview is null && (failure is null || isReplaced))
+            if (failure is null || isReplaced)
                 await UpdateTrial.JudgeAsync(scope, trial.Run, trial.Node, failure);
         }
 

@@ -31,13 +31,9 @@ public sealed class NextNodeToReboot : ClusterActivity, IPreviewed
         var built = await NodeSurvey.BuiltAsync(scope);
         var nodes = built.Where(node => !busy.Contains(node.Name)).ToList();
         var survey = await SurveyAsync(scope, nodes);
-        var waiting = survey.LookAgain(scope);
+        var waiting = scope.Wait(() => WaitForAnswers(scope, survey, built));
         if (!waiting.IsDone)
             return waiting;
-
-        // A run that skips every node would succeed without having done anything.
-        if (scope.Preview is null && built.Count > 0 && built.All(node => survey.Away.ContainsKey(node.Name)))
-            return Progress.NotYet(new Cause.NodeUnreachable(built[0].Name), $"No node answers. {survey.Away[built[0].Name]}");
 
         var rows = await scope.Registry.NodesAsync(scope.Cluster, scope.CancellationToken);
         var expected = scope.Tempo.ToReal(Expected(rows));
@@ -65,6 +61,19 @@ public sealed class NextNodeToReboot : ClusterActivity, IPreviewed
             ReportLeft(scope, due, expected);
 
         return Found(scope, "", NodeRole.Worker);
+    }
+
+    private static Progress WaitForAnswers(ClusterScope scope, NodeSurvey survey, IReadOnlyList<PlannedNode> built)
+    {
+        var waiting = survey.LookAgain(scope);
+        if (!waiting.IsDone)
+            return waiting;
+
+        // A run that skips every node would succeed without having done anything.
+        if (built.Count > 0 && built.All(node => survey.Away.ContainsKey(node.Name)))
+            return Progress.NotYet(new Cause.NodeUnreachable(built[0].Name), $"No node answers. {survey.Away[built[0].Name]}");
+
+        return Progress.Done;
     }
 
     private static void ReportLeft(ClusterScope scope, IEnumerable<PlannedNode> left, TimeSpan expected)

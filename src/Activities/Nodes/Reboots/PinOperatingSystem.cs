@@ -67,8 +67,10 @@ public sealed class PinOperatingSystem : ClusterActivity, IPreviewed, IOnlyChang
         var state = ValueOf(status, "CURRENT_OP");
 
         // A busy engine ignores a request, and reports the end of its own update as a success.
-        if (state is not (Idle or Waiting) && scope.Preview is null)
-            return Progress.NotYet(new Cause.DownloadFails(), $"Node '{node.Name}' is installing another update of Flatcar");
+        var busy = Progress.NotYet(new Cause.DownloadFails(), $"Node '{node.Name}' is installing another update of Flatcar");
+        var engine = scope.WaitWhile(state is not (Idle or Waiting), busy);
+        if (!engine.IsDone)
+            return engine;
 
         // A reset makes the engine idle, but leaves the boot order as it is.
         var running = ValueOf(release, "VERSION_ID");

@@ -82,7 +82,7 @@ public sealed class RebootNode : NodeActivity, IPreviewed, IOnlyChanges, IDisrup
 
         await TurnDrain.PreviewAsync(scope, node.Name);
         await scope.ListAsync(Reboot(node.Name));
-        scope.Preview!.Part<AssumedFiles>().Remove(node.Name, [Flag]);
+        scope.Assumed<AssumedFiles>()!.Remove(node.Name, [Flag]);
     }
 
     private static async Task<bool> NeedsRebootAsync(ClusterScope scope, INode node)

@@ -37,7 +37,7 @@ internal static class Peers
     public static async Task RevokeAsync(ClusterScope scope, string name)
     {
         var record = await TunnelRecord.ReadAsync(scope);
-        var wasPeer = record.Peers.ContainsKey(name) || scope.Preview?.GetsNewMachine(name) == true;
+        var wasPeer = record.Peers.ContainsKey(name) || scope.GetsNewMachine(name);
         if (record.State.IsOff || !wasPeer)
             return;
 
@@ -86,13 +86,15 @@ internal static class Peers
 
     private static async Task<Progress> AddAsync(ClusterScope scope, string name)
     {
-        if (scope.Preview is null && scope.Context.Get(IsPeerProperty))
+        if (scope.Context.Get(IsPeerProperty))
             return Progress.Done;
 
         var update = await UpdateOthersAsync(scope, Change.Of(Verbs.Add, Subjects.Peer, name), newNode: name);
-        if (scope.Preview is not null)
-            return Progress.Done;
+        return await scope.WaitAsync(() => WaitForOthersAsync(scope, update, name));
+    }
 
+    private static async Task<Progress> WaitForOthersAsync(ClusterScope scope, MeshUpdate update, string name)
+    {
         ThrowIfFailed(update, name);
         var mesh = await Mesh.ReadAsync(scope);
         var silent = mesh.Nodes.FirstOrDefault(node => node.IsInService && update.Failures.ContainsKey(node.Name));
@@ -109,8 +111,7 @@ internal static class Peers
     {
         var update = new MeshUpdate(scope);
         await scope.ChangeAsync([change], () => update.RunAsync(IsChosen));
-        if (scope.Preview is not null)
-            scope.Preview.Part<PlannedTunnels>().AreAllNodesUpdated = true;
+        scope.Assumed<PlannedTunnels>()?.AreAllNodesUpdated = true;
         return update;
 
         bool IsChosen(Mesh mesh, MeshNode node)
@@ -137,7 +138,7 @@ internal static class Peers
     /// <summary>Compares a node in service with the records, and corrects it.</summary>
     private static async Task RestoreAsync(ClusterScope scope, INode node)
     {
-        if (scope.Preview?.Part<PlannedTunnels>().AreAllNodesUpdated == true)
+        if (scope.Assumed<PlannedTunnels>()?.AreAllNodesUpdated == true)
             return;
 
         var before = await Mesh.ReadAsync(scope.Until(scope.CancellationToken));

@@ -19,15 +19,10 @@ internal sealed record TunnelRecord(TunnelState State)
     public static DateTimeOffset? LastRotation(ClusterScope scope) => scope.Secrets.FindRotation(scope.Cluster)?.Began[RotationStage.Trust];
 
     public static async Task<TunnelRecord> ReadAsync(ClusterScope scope) =>
-        scope.Preview?.Part<PlannedTunnels>().Record
-        ?? await scope.Databases.FindDocumentAsync<TunnelRecord>(NameOf(scope), scope.CancellationToken)
-        ?? new(TunnelState.Off);
+        await scope.Databases.FindDocumentAsync<TunnelRecord>(NameOf(scope), scope.CancellationToken) ?? new(TunnelState.Off);
 
     public static async Task<TunnelRecord> ChangeAsync(ClusterScope scope, Func<TunnelRecord, TunnelRecord> change)
     {
-        if (scope.Preview is not null)
-            return scope.Preview.Part<PlannedTunnels>().Record = change(await ReadAsync(scope));
-
         var changed = await scope.Databases.ChangeDocumentAsync<TunnelRecord>(
             NameOf(scope), stored => change(stored ?? new(TunnelState.Off)), scope.CancellationToken);
         return changed!;
@@ -51,7 +46,5 @@ internal sealed record Peer(string Instance, IReadOnlyDictionary<int, string> Ke
 /// <summary>What a previewed run would have done by now.</summary>
 internal sealed class PlannedTunnels
 {
-    public TunnelRecord? Record { get; set; }
-
     public bool AreAllNodesUpdated { get; set; }
 }

@@ -29,12 +29,10 @@ public sealed class LowerWorkers : ClusterActivity, IPreviewed
     /// <summary>Outside the spec, a machine would cost money unnoticed.</summary>
     private async Task<List<string>> DeletedAsync(ClusterScope scope)
     {
-        // The plan of a removal shows its new spec, even if it has not reached a worker.
-        var assumesDeletion = scope.Preview is { IsOfUsersWorkflow: false };
         var deleted = new List<string>();
         foreach (var worker in Removed(scope))
         {
-            if (!assumesDeletion && await scope.FindInstanceAsync(worker) is { IsMade: true })
+            if (!scope.AssumesSuccess && await scope.FindInstanceAsync(worker) is { IsMade: true })
                 scope.Warn($"Worker '{worker}' stays in the spec, because its instance was not deleted.");
             else
                 deleted.Add(worker);

@@ -70,9 +70,7 @@ public sealed class RunOperation : NamedClusterActivity, ISucceedsInPreview, IGi
     {
         var context = scope.Context;
         End(context, "", "");
-        await scope.Service<IWorkflowWalk>()
-            .WalkOperationAsync(
-                context.Get(Operation) ?? "", InputsOf(context), scope.Preview!, scope.CancellationToken);
+        await scope.WalkOperationAsync(context.Get(Operation) ?? "", InputsOf(context));
     }
 
     void ISucceedsInPreview.Succeed(ActivityExecutionContext context) => End(context, "", "");

@@ -37,9 +37,12 @@ public sealed class BeginNodeTurn : ClusterActivity, IPreviewed, ISafeguard
         var quorum = await WaitForQuorumAsync(scope, node, NodeTurn.RulesOf(turn).Quorum);
         if (!quorum.IsDone)
             return quorum;
-        if (scope.Preview is not null)
-            return Progress.Done;
 
+        return await scope.WaitAsync(() => ReserveAsync(scope, turn, node, isInLoop));
+    }
+
+    private static async Task<Progress> ReserveAsync(ClusterScope scope, ActivityExecutionContext turn, PlannedNode node, bool isInLoop)
+    {
         var running = await CommandObstacleAsync(scope, node, NodeTurn.RulesOf(turn));
         if (!running.IsDone)
             return running;

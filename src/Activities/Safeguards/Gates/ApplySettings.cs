@@ -52,7 +52,7 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
         var accepted = scope.Secrets.AcceptedSettings(scope.Cluster);
-        if (scope.Preview!.Footprint.IsRecovery)
+        if ((await scope.FootprintAsync()).IsRecovery)
             return;
 
         foreach (var node in accepted.Behind(scope.Plan))
@@ -60,12 +60,11 @@ public sealed class ApplySettings : ClusterActivity, IPreviewed, IOnlyChanges
             await HooksOf(scope).PreviewAsync(node.Name, HookPhase.Before);
             var trial = new SettingsTrial(scope, node, accepted.Of(node));
             foreach (var fault in await trial.LackOfRoomAsync())
-                scope.Preview.Obstacles.Enqueue($"{fault.Path}: {fault.Message}");
+                scope.Obstruct($"{fault.Path}: {fault.Message}");
 
             await trial.PreviewAsync();
             await HooksOf(scope).PreviewAsync(node.Name, HookPhase.After);
         }
-
 
         Complete(scope, accepted);
     }

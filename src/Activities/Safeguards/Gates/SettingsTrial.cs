@@ -203,14 +203,13 @@ internal sealed class SettingsTrial(ClusterScope scope, PlannedNode planned, Nod
         var after = await scope.ConfigurationAsync(planned.Name, settings: _wanted);
         var found = before.AllFiles.ToDictionary(file => file.Path, file => file.Fact);
         var changes = NodeChanges.Compare(after, found);
-        var node = new PreviewNode(planned.Name, machine: null, scope.Preview!);
+        var node = scope.AssumeNode(planned.Name, before.StaticPods.Select(pod => pod.Manifest));
 
         var restorations = accepted.Sysctls.Keys
             .Except(_wanted.Sysctls.Keys)
             .Select(name => SettingsInventory.Restoration(node.Name, name));
         await scope.ChangeAsync([.. restorations], () => Task.CompletedTask);
 
-        scope.Preview!.Part<AssumedFiles>().Write(node.Name, before.StaticPods.Select(pod => pod.Manifest));
         await new NodeDriver(scope, node, after).ConfigureAsync(NodeGoal.Trial, changes, changes.StaticPods);
 
         var stray = SettingsInventory.FilesOf(before).Except(SettingsInventory.FilesOf(after));

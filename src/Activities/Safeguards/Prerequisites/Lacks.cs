@@ -56,7 +56,7 @@ internal static class Lacks
     /// <summary>Without it, two new masters would form a quorum of their own, beside the one that has the data.</summary>
     public static async Task<string?> EtcdMemberAsync(ClusterScope scope)
     {
-        if (RoleOf(scope) != NodeRole.Master || HasPassed<JoinEtcd>(scope))
+        if (RoleOf(scope) != NodeRole.Master || scope.HasPassed<JoinEtcd>())
             return null;
 
         var row = await scope.NodeAsync(NodeOf(scope));
@@ -79,7 +79,7 @@ internal static class Lacks
 
     public static async Task<string?> ControlPlaneAsync(ClusterScope scope)
     {
-        if (scope.IsInPhase || HasPassed<ConfigureNode>(scope))
+        if (scope.IsInPhase || scope.HasPassed<ConfigureNode>())
             return null;
 
         var configured = (await scope.NodesAsync()).Where(row => row.WasConfigured()).Select(row => row.Name);
@@ -90,9 +90,12 @@ internal static class Lacks
     public static async Task<string?> StagedRestoreAsync(ClusterScope scope)
     {
         const string Lack = "This run has staged no data to restore, so the step would stop the control plane in vain.";
-        if (scope.Preview is not null)
-            return HasPassed<StageEtcdRestore>(scope) ? null : Lack;
+        var isStaged = scope.HasPassed<StageEtcdRestore>() || await scope.ObserveAsync(() => IsStagedOnMastersAsync(scope));
+        return isStaged ? null : Lack;
+    }
 
+    private static async Task<bool> IsStagedOnMastersAsync(ClusterScope scope)
+    {
         var step = (RestoreEtcd)scope.Context.Activity;
         foreach (var master in scope.NamedOrAll(step.Node, scope.Plan.Masters))
         {
@@ -100,11 +103,11 @@ internal static class Lacks
             foreach (var data in EtcdCluster.All.Select(etcd => new RestoredData(node, etcd, scope.Run, scope.CancellationToken)))
             {
                 if (!await data.IsStagedAsync() && !await data.IsDoneAsync())
-                    return Lack;
+                    return false;
             }
         }
 
-        return null;
+        return true;
     }
 
     public static Task<string?> WorkerAsync(ClusterScope scope) =>
@@ -128,7 +131,7 @@ internal static class Lacks
     /// <summary>An API server cannot read the Secrets that another one encrypts with a key that it lacks.</summary>
     public static async Task<string?> KeysOnMastersAsync(ClusterScope scope)
     {
-        if (((RotateEncryptionKey)scope.Context.Activity).DueStep(scope) is not ("use" or "retire") || HasPassed<ConfigureNode>(scope))
+        if (((RotateEncryptionKey)scope.Context.Activity).DueStep(scope) is not ("use" or "retire") || scope.HasPassed<ConfigureNode>())
             return null;
 
         var keys = scope.Secrets.EncryptionKeys(scope.Cluster).Where(key => !key.IsRetired).Select(key => key.Secret).ToList();
@@ -152,9 +155,6 @@ internal static class Lacks
     private static async Task<bool> HasMachineAsync(ClusterScope scope, string node) =>
         await scope.FindInstanceAsync(node) is { SshAddress: not null };
 
-    /// <summary>True in a plan that has passed such a step. Its preview leaves no trace that a check could read.</summary>
-    private static bool HasPassed<TStep>(ClusterScope scope) => scope.Preview?.Visited.ContainsKey(typeof(TStep)) == true;
-
     /// <summary>The plan of a new cluster does not mark its nodes as configured.</summary>
-    private static async Task<bool> HasBuiltAsync(ClusterScope scope) => HasPassed<ConfigureNode>(scope) && await scope.StartsEmptyAsync();
+    private static async Task<bool> HasBuiltAsync(ClusterScope scope) => scope.HasPassed<ConfigureNode>() && await scope.StartsEmptyAsync();
 }

@@ -113,7 +113,7 @@ internal static class Provisions
 
         return await InOrderAsync(
         [
-            () => WaitUntilJoinedAsync(scope, name),
+            () => scope.WaitAsync(() => WaitUntilJoinedAsync(scope, name)),
             () => new LabelNodes().WorkForAsync(scope),
             () => new PublishIngress().WorkForAsync(scope),
             () => new SpreadAddOns().WorkForAsync(scope),
@@ -123,7 +123,7 @@ internal static class Provisions
     /// <summary>No second machine is ordered until one of the same image has answered.</summary>
     private static async Task<Progress> WaitForFirstOfImageAsync(ClusterScope scope, PlannedNode node)
     {
-        if (scope.Preview is not null || !await TemplateTrial.IsOpenAsync(scope, node))
+        if (!await scope.ObserveAsync(() => TemplateTrial.IsOpenAsync(scope, node)))
             return Progress.Done;
 
         foreach (var other in scope.Plan.AllNodes.Where(other => scope.Plan.TemplateOf(other) == scope.Plan.TemplateOf(node)))
@@ -140,7 +140,7 @@ internal static class Provisions
     private static async Task<bool> AcceptsNodesAsync(ClusterScope scope)
     {
         if (scope.Preview is not null)
-            return !await scope.StartsEmptyAsync() || scope.Preview.Visited.ContainsKey(typeof(InstallAddOns));
+            return !await scope.StartsEmptyAsync() || scope.HasPassed<InstallAddOns>();
 
         if (await scope.FindApiServerAsync() is not { } api)
             return false;
@@ -151,9 +151,6 @@ internal static class Provisions
 
     private static async Task<Progress> WaitUntilJoinedAsync(ClusterScope scope, string worker)
     {
-        if (scope.Preview is not null)
-            return Progress.Done;
-
         var newMasters = (await scope.NodesAsync())
             .Where(row => IsFromThisRun(scope, row) && scope.Plan.FindNode(row.Name)?.Role == NodeRole.Master)
             .Select(row => row.Name);

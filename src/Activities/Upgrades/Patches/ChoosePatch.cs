@@ -84,7 +84,7 @@ public sealed class ChoosePatch : ClusterActivity, IPreviewed
             var now = scope.Clock.GetUtcNow();
             var attempt = new PatchAttempt(scope.Run, $"{current}", version, PatchOutcome.Begun, now);
             await scope.ChangePatchesAsync(record => record with { Last = attempt });
-            scope.Preview?.Effects.Enqueue($"The cluster is patched from {current} to {version}.");
+            await scope.DescribeAsync($"The cluster is patched from {current} to {version}.");
         }
 
         scope.Context.Set(Chosen, version);

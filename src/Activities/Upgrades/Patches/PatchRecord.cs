@@ -82,7 +82,7 @@ internal enum PatchOutcome
     RolledBack,
 }
 
-internal sealed class PatchRecords(IDbContextFactory<ClusterDatabase> databases)
+internal sealed class PatchRecords(IDbContextFactory<ClusterDatabase> databases) : IStoresRecords
 {
     public async Task<PatchRecord> ReadAsync(string cluster, CancellationToken cancellationToken)
     {

@@ -123,7 +123,7 @@ internal sealed class TurnHooks(ClusterScope scope, string reason)
     {
         if ((await scope.FootprintAsync()).IsRecovery)
             return false;
-        if (reason is not ("replacement" or Removal) || scope.Preview is not null)
+        if (reason is not ("replacement" or Removal) || scope.IsAssumed(node))
             return true;
 
         var isMaster = scope.Plan.Node(node).Role == NodeRole.Master;

@@ -50,8 +50,7 @@ public sealed class ApplyObjects : ClusterActivity, IPreviewed, IOnlyChanges, IM
             }
 
             var keys = items.Select(item => ObjectKey.Of(item, space));
-            if (scope.Preview is not null)
-                await objects.Checks.CheckPodsAsync(keys, Owner, awaitsRollouts: false);
+            await scope.ForecastAsync(() => objects.Checks.CheckPodsAsync(keys, Owner, awaitsRollouts: false));
         }
         catch (MasterplanException refusal) when (refusal is KubernetesException or ApplicationFailedException)
         {
@@ -79,7 +78,7 @@ public sealed class ApplyObjects : ClusterActivity, IPreviewed, IOnlyChanges, IM
         var nulls = scope.Context.Get(RemoveNullFields) ? NullFields.Extract(item) : [];
 
         // In a plan, an earlier step may be the one that sets the field.
-        var mayBeSet = nulls.Count > 0 && scope.Preview is { Changes.IsEmpty: false };
+        var mayBeSet = nulls.Count > 0 && scope.PlannedChanges.Count > 0;
         await objects.ApplyAsync(item, found, ManagerOf(scope.Context), Owner, isChanged: true);
         if (!mayBeSet && !NullFields.AreIn(nulls, found.Live))
             return;

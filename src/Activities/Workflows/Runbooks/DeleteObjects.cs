@@ -57,7 +57,7 @@ public sealed class DeleteObjects : ObjectSelection, IPreviewed
             FutureCluster.Of(scope)!.NoteDeleted(key.Id());
             if (IsPod(key)
                 && await DrainPreview.RefusalAsync(api, PodOf(key), scope.CancellationToken) is { } why)
-                new Hindrance($"{key} may not leave: {why}", scope.Preview!.Changes.IsEmpty).Report(scope);
+                new Hindrance($"{key} may not leave: {why}", scope.PlannedChanges.Count == 0).Report(scope);
         }
 
         await scope.ListAsync(found.ConvertAll(ChangeOf));

@@ -167,8 +167,8 @@ public sealed class ForEachNode : NodeSelection, IComposite, INodeLoop, IPreview
             Drains = scope.Context.Get(Drain),
             KeepsLock = holding?.Owner == scope.Run,
         };
-        if (scope.Preview is not null && loop.Drains)
-            DrainPreview.Of(scope).AtOnce = loop.Batches.Max(batch => batch.Length);
+        if (loop.Drains)
+            scope.Assumed<DrainPreview>()?.AtOnce = loop.Batches.Max(batch => batch.Length);
 
         return loop;
     }

@@ -37,7 +37,7 @@ public sealed class SetPoolSize : NamedClusterActivity, IPreviewed, IGivesVerdic
     {
         var (operation, inputs) = Choose(scope);
         scope.Context.Set(RunId, "");
-        return scope.Service<IWorkflowWalk>().WalkOperationAsync(operation, inputs, scope.Preview!, scope.CancellationToken);
+        return scope.WalkOperationAsync(operation, inputs);
     }
 
     /// <summary>worker-add completes a pool that already has this size, but refuses a total of 0.</summary>

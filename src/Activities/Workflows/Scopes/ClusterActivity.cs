@@ -17,14 +17,8 @@ public abstract class ClusterActivity : NamedClusterActivity
     internal virtual string NodeIn(ClusterScope scope) => "";
 
     /// <summary>Does this step's work as a part of another step. It must have no inputs, because the scope is the other step's.</summary>
-    internal async Task<Progress> WorkForAsync(ClusterScope scope)
-    {
-        if (scope.Preview is null)
-            return await AttemptAsync(scope);
-
-        await ((IPreviewed)this).PreviewAsync(scope);
-        return Progress.Done;
-    }
+    internal Task<Progress> WorkForAsync(ClusterScope scope) =>
+        scope.WorkAsync(() => AttemptAsync(scope), forecast: () => ((IPreviewed)this).PreviewAsync(scope));
 
     /// <summary>A user has written it.</summary>
     internal static bool IsOwn(Type activity) =>

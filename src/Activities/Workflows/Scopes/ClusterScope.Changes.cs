@@ -27,6 +27,17 @@ public sealed partial class ClusterScope
         return default!;
     }
 
+    /// <summary>Work with an effect that is no recorded change, such as a download or the note of an inventory. A plan skips it.</summary>
+    internal Task SideEffectAsync(Func<Task> make) => ChangeAsync([], make);
+
+    internal Task<T?> SideEffectAsync<T>(Func<Task<T>> make) where T : class => ChangeAsync<T?>([], async () => await make());
+
+    internal void SideEffect(Action make)
+    {
+        if (Preview is null)
+            make();
+    }
+
     /// <summary>Lists a change of the records, and makes it. In a preview, the function must store nothing for good.</summary>
     internal async Task StoreAsync(Change change, Func<Task> store)
     {

@@ -7,7 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Activities.Workflows.Scopes;
 
-/// <summary>The cluster on which a step works, with the services for it. In a plan, these refuse changes.</summary>
+/// <summary>The cluster on which a step works, with the services for it. In a plan, these store nothing.</summary>
 public sealed partial class ClusterScope
 {
     private readonly ActivityExecutionContext? _context;
@@ -21,7 +21,7 @@ public sealed partial class ClusterScope
     internal ClusterScope(
         ActivityExecutionContext? context, Preview preview, CancellationToken cancellationToken) =>
         (_context, Preview, _services, Plan, Run, CancellationToken) =
-            (context, preview, preview.Services, preview.Plan, "", cancellationToken);
+            (context, preview, preview.ServicesOfSteps, preview.Plan, "", cancellationToken);
 
     /// <summary>For work outside of a step. Changes are recorded for the run.</summary>
     internal ClusterScope(
@@ -69,9 +69,9 @@ public sealed partial class ClusterScope
         }
     }
 
-    internal ResourceLedger Ledger => Preview is null ? Service<ResourceLedger>() : Service<ResourceLedger>().ReadOnly;
+    internal ResourceLedger Ledger => Service<ResourceLedger>();
 
-    internal ClusterRegistry Registry => Preview is null ? Service<ClusterRegistry>() : Service<ClusterRegistry>().ReadOnly;
+    internal ClusterRegistry Registry => Service<ClusterRegistry>();
 
     internal DisruptionLock DisruptionLock => Service<DisruptionLock>();
 
@@ -82,14 +82,7 @@ public sealed partial class ClusterScope
     /// <summary>Identifies this execution of the step, among all runs.</summary>
     internal string Execution => $"{Context.WorkflowExecutionContext.Id}/{Context.Id}";
 
-    internal IDbContextFactory<ClusterDatabase> Databases
-    {
-        get
-        {
-            var databases = Service<IDbContextFactory<ClusterDatabase>>();
-            return Preview is null ? databases : new DatabasesOfPlan(databases);
-        }
-    }
+    internal IDbContextFactory<ClusterDatabase> Databases => Service<IDbContextFactory<ClusterDatabase>>();
 
     /// <summary>
     /// For a reading with its own deadline. It sees the cluster as it is, also in a preview.

@@ -52,16 +52,13 @@ internal sealed record DataLoss(string Subject, params IReadOnlyList<Loss> Items
     /// <summary>The step that gives up the data calls this, so no drawing can leave it out. A plan lists the items instead.</summary>
     public Task ConfirmAsync(ClusterScope scope)
     {
-        if (scope.Preview is { } preview)
-        {
-            foreach (var item in Items)
-                preview.Losses.Enqueue(item);
-        }
-        else if (scope.IsInStep && Items.Count > 0 && scope.FindService<ILossApprovals>() is { } approvals)
-        {
-            return approvals.RequireAsync(scope, this);
-        }
+        foreach (var item in Items)
+            scope.Foresee(item);
 
-        return Task.CompletedTask;
+        var approvals = scope.FindService<ILossApprovals>();
+        if (approvals is null || !scope.IsInStep || Items.Count == 0)
+            return Task.CompletedTask;
+
+        return scope.WaitAsync(() => approvals.RequireAsync(scope, this));
     }
 }

@@ -27,11 +27,11 @@ internal static class Freeze
     /// Throws <see cref="NotYetException"/> while the step must wait. A run finishes its work at a node that
     /// it has taken out of service. Without a name, any such node counts.
     /// </summary>
-    public static async Task PassAsync(ClusterScope scope, string? node = null)
-    {
-        if (!scope.IsInStep || scope.Preview is not null)
-            return;
+    public static Task PassAsync(ClusterScope scope, string? node = null) =>
+        scope.IsInStep ? scope.WaitAsync(() => WaitAsync(scope, node)) : Task.CompletedTask;
 
+    private static async Task WaitAsync(ClusterScope scope, string? node)
+    {
         if (await AppliesAsync(scope))
         {
             var begun = await BegunNodesAsync(scope);

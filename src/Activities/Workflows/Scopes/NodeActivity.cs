@@ -24,7 +24,7 @@ public abstract class NodeActivity : ClusterActivity
 
         // A person may have skipped the step with which the turn begins.
         var isInChangingTurn = Turn.NodeOf(scope.Context) == name && !ReadingTurn.Surrounds(scope.Context);
-        if (scope.Preview is null && isInChangingTurn)
+        if (isInChangingTurn)
             await scope.ReserveNodeAsync(name);
 
         return await AttemptAsync(scope, name);

@@ -18,11 +18,8 @@ internal static class PendingChanges
     public static Task CompleteAsync(ClusterScope scope, string owner) =>
         ChangeAsync(scope, pending => pending?.FindAll(item => item.Owner != owner));
 
-    private static async Task ChangeAsync(ClusterScope scope, Func<List<OwnedItem>?, List<OwnedItem>?> change)
-    {
-        if (scope.Preview is null)
-            await scope.Databases.ChangeDocumentAsync(NameOf(scope), change, scope.CancellationToken);
-    }
+    private static Task<List<OwnedItem>?> ChangeAsync(ClusterScope scope, Func<List<OwnedItem>?, List<OwnedItem>?> change) =>
+        scope.Databases.ChangeDocumentAsync(NameOf(scope), change, scope.CancellationToken);
 
     private static string NameOf(ClusterScope scope) => $"{ClusterRegistry.FindingsOf(scope.Cluster)}pending";
 }

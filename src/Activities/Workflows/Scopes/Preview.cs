@@ -24,6 +24,8 @@ internal sealed class Preview(IServiceProvider services, ClusterPlan plan, Clust
 
     public IServiceProvider Services { get; } = services;
 
+    public IServiceProvider ServicesOfSteps { get; } = new ServicesOfPlan(services);
+
     /// <summary>The cluster's spec before the run. Null for a new cluster.</summary>
     public ClusterSpec? Stored { get; } = stored;
 
@@ -45,9 +47,6 @@ internal sealed class Preview(IServiceProvider services, ClusterPlan plan, Clust
     /// In a plan of several runs: the checked spec of the next bootstrap, which the stored one would refuse.
     /// </summary>
     public ClusterSpec? NextSpec { get; set; }
-
-    /// <summary>Null until the run would change the state of an upgrade.</summary>
-    public UpgradeRecord? Upgrade { get; set; }
 
     public UnsavedSecrets Unsaved { get; } = new(services.GetRequiredService<ISecretStore>());
 
@@ -170,39 +169,4 @@ internal sealed class Preview(IServiceProvider services, ClusterPlan plan, Clust
 
     private static HashSet<(string, MachineChange)> DueOf(ClusterSpec? stored, ClusterPlan plan) =>
         stored is null ? [] : [.. MachineChanges.Between(new(stored), plan)];
-}
-
-/// <summary>Reads the stored secrets, and keeps every change in memory.</summary>
-internal sealed class UnsavedSecrets(ISecretStore stored) : ISecretStore
-{
-    private readonly ConcurrentDictionary<string, byte[]?> _changed = new(StringComparer.Ordinal);
-
-    public bool HasChanges => !_changed.IsEmpty;
-
-    public byte[]? Read(string name) =>
-        _changed.TryGetValue(name, out var content) ? content : stored.Read(name);
-
-    public IReadOnlyList<string> List(string prefix)
-    {
-        var saved = stored.List(prefix);
-        var changed = _changed.Keys.Where(name => name.StartsWith(prefix, StringComparison.Ordinal));
-        return [.. saved.Union(changed).Where(name => !IsDeleted(name))];
-    }
-
-    public void Write(string name, ReadOnlySpan<byte> content) => _changed[name] = content.ToArray();
-
-    public byte[] ReadOrAdd(string name, Func<byte[]> create) =>
-        Read(name) ?? _changed.AddOrUpdate(name, _ => create(), (_, known) => known ?? create())!;
-
-    public void DeleteAll(string prefix)
-    {
-        var name = prefix.TrimEnd('/');
-        foreach (var found in List(name))
-        {
-            if (found == name || found.StartsWith($"{name}/", StringComparison.Ordinal))
-                _changed[found] = null;
-        }
-    }
-
-    private bool IsDeleted(string name) => _changed.TryGetValue(name, out var content) && content is null;
 }

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Workflows.Steps;
 
@@ -15,9 +16,33 @@ internal static class ScopePreviews
     /// </summary>
     public static Task DescribeAsync(this ClusterScope scope, string effect)
     {
-        scope.Preview!.Effects.Enqueue(effect);
+        scope.Preview?.Effects.Enqueue(effect);
         return Task.CompletedTask;
     }
+
+    /// <summary>Names a loss for which the step itself does not ask.</summary>
+    public static void Foresee(this ClusterScope scope, Loss loss) => scope.Preview?.Losses.Enqueue(loss);
+
+    /// <summary>A warning that helps only before the run.</summary>
+    public static void WarnAhead(this ClusterScope scope, string warning) => scope.Preview?.Warnings.Enqueue(warning);
+
+    /// <summary>Looks at what the step's next change would cause. A run needs no forecast.</summary>
+    public static Task ForecastAsync(this ClusterScope scope, Func<Task> forecast) =>
+        scope.Preview is null ? Task.CompletedTask : forecast();
+
+    /// <summary>For work that reacts to the effects of its own changes, such as a drain. A plan gets the forecast instead.</summary>
+    public static async Task<Progress> WorkAsync(this ClusterScope scope, Func<Task<Progress>> work, Func<Task> forecast)
+    {
+        if (scope.Preview is null)
+            return await work();
+
+        await forecast();
+        return Progress.Done;
+    }
+
+    /// <summary>Previews an operation that the step would start.</summary>
+    public static Task WalkOperationAsync(this ClusterScope scope, string operation, JsonObject inputs) =>
+        scope.Service<IWorkflowWalk>().WalkOperationAsync(operation, inputs, scope.Preview!, scope.CancellationToken);
 
     /// <summary>For the small steps that plans of operations leave out. A plan names them only where a person has drawn them.</summary>
     public static Task DescribeIfDrawnAsync(this ClusterScope scope, string effect) =>

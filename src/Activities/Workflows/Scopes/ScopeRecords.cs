@@ -89,17 +89,9 @@ internal static class ScopeRecords
         scope.Preview.Accept(known!.ReadSpec().Replace(specYaml).Spec);
     });
 
-    /// <summary>
-    /// True in a preview if no master has data yet, so that etcd and the API would be empty.
-    /// </summary>
-    public static async Task<bool> StartsEmptyAsync(this ClusterScope scope) =>
-        scope.Preview is not null
-        && (await scope.NodesAsync()).All(row =>
-            !row.WasConfigured() || scope.Plan.Masters.All(master => master.Name != row.Name));
-
-    /// <summary>True in a preview for a machine that a run would create.</summary>
-    public static bool IsAssumed(this ClusterScope scope, string node) =>
-        scope.Preview?.IsNew(ResourceKinds.Instance, node) == true;
+    /// <summary>A plan needs no record of it, because its nodes have their versions.</summary>
+    public static Task SetVersionAsync(this ClusterScope scope, KubernetesVersion version) =>
+        scope.SideEffectAsync(() => scope.Registry.SetVersionAsync(scope.Cluster, version, scope.CancellationToken));
 
     public static async Task<IReadOnlyList<MachineChange>> DueAsync(this ClusterScope scope, string node)
     {

@@ -20,8 +20,8 @@ internal static class ScopeReservations
     /// <summary>That of the step's own run. A run that the arbiter does not know counts as routine.</summary>
     public static async Task<Footprint> FootprintAsync(this ClusterScope scope)
     {
-        if (scope.Preview?.Footprint is { } previewed)
-            return previewed;
+        if (scope.PlannedFootprint is { } planned)
+            return planned;
 
         var runs = await scope.ActiveRunsAsync();
         var own = runs.FirstOrDefault(run => run.Id == scope.Run);
@@ -34,7 +34,7 @@ internal static class ScopeReservations
         var name = scope.Plan.FindNode($"{scope.Cluster}-{node}")?.Name ?? node;
         var reservation = new NodeReservation(scope.Context.WorkflowExecutionContext.Id, name);
         var (reservations, writer) = (scope.Service<ReservationBook>(), scope.Service<RecordWriter>());
-        return reservation.TakeAsync(reservations, writer, scope.Cluster, scope.CancellationToken);
+        return scope.SideEffectAsync(() => reservation.TakeAsync(reservations, writer, scope.Cluster, scope.CancellationToken));
     }
 
     /// <summary>Takes the disruption lock, also from a run that lends it. Returns its holder.</summary>
