@@ -27,6 +27,7 @@ internal sealed record EventKind(string Name, Func<Scene, Random, Task<string?>>
         PipelineEvents.Started,
         RefusalEvents.Unhandled,
         DrawingEvents.Started,
+        VersionEvents.EditedMeanwhile,
         FailureEvents.Started,
         CorrectionEvents.Started,
         LoneStepEvents.Started,

@@ -21,6 +21,7 @@ public sealed class EventKindTests
         "own-runbook has succeeded | cutting-command has failed")]
     [InlineData(1, "upgrade own-refusal@2 own-refusal#1@6 own-refusal#2@10 own-refusal#3@14 host-killed@16",
         "has ended when they left | own-refusal has failed | upgrade has succeeded")]
+    [InlineData(1, "child-edited; child-edited host-killed", "called the version of its start | killed | called the version of its start")]
     [InlineData(1, "own-drain own-drawing@1; own-drawing host-killed",
         "stopped at the limit of depth | starts own-drawing | killed | stopped at the limit of depth")]
     [InlineData(1, "own-clean-up; own-clean-up#1; own-clean-up cancel@3; own-clean-up#1 host-killed@3",

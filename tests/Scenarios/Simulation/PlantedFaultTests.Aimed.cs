@@ -154,6 +154,13 @@ public sealed partial class PlantedFaultTests
 
     [Fact]
     [Trait("Length", "long")]
+    [Trait(Breaks, "drawing")]
+    public Task Call_of_a_newer_version_is_found() =>
+        ShouldBreakAsync("has not called the version", Planted(trial =>
+            VersionEvents.StartAsync(trial.Scene, VersionEvents.Caller.Replace("true", "false"))));
+
+    [Fact]
+    [Trait("Length", "long")]
     [Trait(Breaks, "rights")]
     public Task Key_that_reaches_the_cluster_is_found() =>
         ShouldBreakAsync("was not refused", Planted(async trial =>
