@@ -147,7 +147,7 @@ internal sealed partial class Accounts(AccessStore store, ISecretStore secrets, 
     }
 
     /// <summary>Only an operator keeps a limit to clusters. Returns false for an unknown user.</summary>
-    public async Task<bool> SetRoleAsync(string name, AccessRole role)
+    public async Task<bool> SetRoleAsync(string name, AccessRole role, bool needsAdmin = false)
     {
         if (Find(name) is not { } user)
             return false;
@@ -156,17 +156,30 @@ internal sealed partial class Accounts(AccessStore store, ISecretStore secrets, 
         if (user.PasswordHash.Length == 0)
             throw new ConfigurationException($"The user '{name}'", "name", "The identity provider's groups decide for this user.");
 
-        await store.ChangeAsync(list => list with { Users = [.. list.Users.Select(one => IsNamed(one.Name, name) ? WithRole(one) : one)] });
+        await store.ChangeAsync(list =>
+        {
+            if (needsAdmin && role != AccessRole.Admin)
+                KeepLastAdmin(list, name);
+            return list with { Users = [.. list.Users.Select(one => IsNamed(one.Name, name) ? WithRole(one) : one)] };
+        });
         return true;
 
         UserAccount WithRole(UserAccount one) => one with { Role = role, Clusters = role == AccessRole.Operator ? one.Clusters : null };
     }
 
-    public bool IsLastAdmin(string name) =>
-        List.Users.Where(user => user.Role == AccessRole.Admin).ToList() is [var only] && IsNamed(only.Name, name);
+    /// <summary>A change calls this on the list that it writes, so that two admins cannot remove each other at once.</summary>
+    public static void KeepLastAdmin(AccessList list, string name)
+    {
+        if (list.Users.Where(user => user.Role == AccessRole.Admin).ToList() is [var only] && IsNamed(only.Name, name))
+            throw new ConfigurationException($"The user '{name}'", "name", "This is the last admin. Add another one first.");
+    }
 
-    public Task<bool> RemoveUserAsync(string name) =>
-        store.ChangeAsync(list => list with { Users = [.. list.Users.Where(user => !IsNamed(user.Name, name))] });
+    public Task<bool> RemoveUserAsync(string name, bool needsAdmin = false) => store.ChangeAsync(list =>
+    {
+        if (needsAdmin)
+            KeepLastAdmin(list, name);
+        return list with { Users = [.. list.Users.Where(user => !IsNamed(user.Name, name))] };
+    });
 
     public Task EndSessionAsync(string session, DateTimeOffset now) => store.ChangeAsync(list => list with
     {

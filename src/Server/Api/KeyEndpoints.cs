@@ -131,6 +131,9 @@ internal sealed record KeyRequest(
 
     [Description("Limits an operator's key to plans and dry runs.")]
     public bool PlanOnly { get; init; }
+
+    /// <summary>A key with a limit is meant to start something, or to plan it.</summary>
+    public AccessRole LeastRole() => Workflow is not null || Clusters is [_, ..] || PlanOnly ? AccessRole.Operator : AccessRole.Viewer;
 }
 
 internal sealed record NewKey(string Key, string? Workflow);

@@ -63,9 +63,7 @@ internal static class UserEndpoints
     {
         var accounts = context.RequestServices.GetRequiredService<Accounts>();
         var role = request.Role ?? throw new ConfigurationException($"The user '{name}'", "role", "Name viewer, operator or admin.");
-        if (role != AccessRole.Admin)
-            KeepLastAdmin(name, context);
-        if (!await accounts.SetRoleAsync(name, role))
+        if (!await accounts.SetRoleAsync(name, role, NeedsAdmin(context)))
             return DoneOrUnknown(isDone: false, "user", name);
 
         AuditTrail.Describe($"{SetRole}: {name} to {role}");
@@ -119,7 +117,9 @@ internal static class UserEndpoints
         if (accounts.Find(name) is null && keys.Count == 0)
             return DoneOrUnknown(isDone: false, "user", name);
 
-        KeepLastAdmin(name, context);
+        if (NeedsAdmin(context))
+            Accounts.KeepLastAdmin(accounts.List, name);
+
         var subject = $"The removal of '{name}'";
         var theirKeys = $"Their keys are: {string.Join(", ", keys.DefaultIfEmpty("none"))}.";
         if (keepKeys?.Except(keys, StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } unknown)
@@ -130,7 +130,7 @@ internal static class UserEndpoints
         // The keys go first, so that a crash leaves no key without its user.
         foreach (var key in revoked)
             await accounts.RemoveKeyAsync(key);
-        await accounts.RemoveUserAsync(name);
+        await accounts.RemoveUserAsync(name, NeedsAdmin(context));
 
         AuditTrail.Describe($"{Remove}: {name}");
         if (revoked.Count > 0)
@@ -152,12 +152,8 @@ internal static class UserEndpoints
         : Problems.Of(StatusCodes.Status404NotFound, $"There is no {kind} '{name}'. `masterplan {kind}s` lists them.");
 
     /// <summary>An identity provider can name admins who have not signed in yet.</summary>
-    private static void KeepLastAdmin(string name, HttpContext context)
-    {
-        var hasOthers = context.RequestServices.GetService<IdentityProvider>()?.Groups.Contains(AccessRole.Admin) == true;
-        if (!hasOthers && context.RequestServices.GetRequiredService<Accounts>().IsLastAdmin(name))
-            throw new ConfigurationException($"The user '{name}'", "name", "This is the last admin. Add another one first.");
-    }
+    private static bool NeedsAdmin(HttpContext context) =>
+        context.RequestServices.GetService<IdentityProvider>()?.Groups.Contains(AccessRole.Admin) != true;
 
     private static async Task<IResult> LimitGroupAsync(GroupLimitRequest request, Accounts accounts, HttpContext context)
     {

@@ -7,6 +7,8 @@ namespace Masterplan.Server.Pages.Admin;
 
 internal sealed class KeyList : AdminList
 {
+    private const string LeastRole = "The least that it needs";
+
     public override string Path => "/admin/keys";
 
     public override string Title => "API keys";
@@ -18,7 +20,7 @@ internal sealed class KeyList : AdminList
     public override IReadOnlyList<FormField> Fields =>
     [
         new("name", "Name", FieldKind.Text) { IsRequired = true },
-        UserList.Role,
+        UserList.Role with { Options = [LeastRole, .. Enum.GetNames<AccessRole>()] },
         UserList.Clusters,
         new("workflow", "The only workflow that it may call (optional)", FieldKind.Text),
         new("days", "Days until it expires (optional)", FieldKind.Number),
@@ -42,12 +44,15 @@ internal sealed class KeyList : AdminList
 
     public override async Task<AdminOutcome> AddAsync(FormValues form, HttpContext context)
     {
-        var request = new KeyRequest(UserList.RoleOf(form), form["workflow"].Trim() is [_, ..] workflow ? workflow : null)
+        var workflow = form["workflow"].Trim();
+        var request = new KeyRequest(AccessRole.Viewer, workflow.Length > 0 ? workflow : null)
         {
             Clusters = Items(form[UserList.Clusters.Name]),
             Days = DaysOf(form["days"].Trim()),
             PlanOnly = form["planOnly"] == "true",
         };
+        request = request with { Role = form[UserList.Role.Name] == LeastRole ? request.LeastRole() : UserList.RoleOf(form) };
+
         var created = await KeyEndpoints.AddAsync(form["name"], request, context);
         return new($"Copy the key '{form["name"]}' now. It is shown only this once.", created.Key);
     }

@@ -1,7 +1,9 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Operations.Access;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Host.Tests.Server.Pages;
 
@@ -25,6 +27,34 @@ public sealed class AccountTests
         using var login = await server.SendAsync(
             HttpMethod.Post, "/login", $"name=viewer&password={Other}", type: "application/x-www-form-urlencoded");
         login.Headers.Contains("Set-Cookie").ShouldBe(fault is null);
+    }
+
+    [Theory]
+    [InlineData("workflow", "cluster-bootstrap", "Operator")]
+    [InlineData("planOnly", "true", "Operator")]
+    [InlineData("days", "30", "Viewer")]
+    public async Task Key_from_the_form_gets_the_role_that_its_limit_needs(string field, string value, string role)
+    {
+        await using var server = await TestServer.StartAsync();
+
+        await server.SubmitAsync("/admin/keys", AccessRole.Admin, ("name", "new"), ("role", "The least that it needs"), (field, value));
+
+        server.Services.GetRequiredService<Accounts>().List.Keys.Single(key => key.Name == "new").Role.ToString().ShouldBe(role);
+    }
+
+    [Fact]
+    public async Task Two_admins_who_remove_each_other_at_once_leave_one()
+    {
+        await using var server = await TestServer.StartAsync();
+        var accounts = server.Services.GetRequiredService<Accounts>();
+        await accounts.SetRoleAsync("viewer", AccessRole.Admin);
+
+        var removals = Task.WhenAll(
+            Task.Run(() => accounts.RemoveUserAsync("admin", needsAdmin: true), Token),
+            Task.Run(() => accounts.SetRoleAsync("viewer", AccessRole.Viewer, needsAdmin: true), Token));
+
+        (await Should.ThrowAsync<ConfigurationException>(removals)).Message.ShouldContain("This is the last admin.");
+        accounts.List.Users.Count(user => user.Role == AccessRole.Admin).ShouldBe(1);
     }
 
     [Theory]
