@@ -116,7 +116,7 @@ internal static class OperationPages
             var choices = await context.Service<SpecChoices>().ReadAsync(context.RequestAborted);
             var upgrades = operation.Footprint.Does(Duties.ApplySpec);
             var about = upgrades ? operation.Summary : AboutBootstrap;
-            return Show(view with { About = about, Spec = new(spec.Value, cluster.ReadSpec().LastKnown, choices, upgrades) });
+            return Show(view with { About = about, Spec = new(spec.Value, SpecForm.ResultOf(spec.Value, cluster), choices, upgrades) });
         }
         catch (ConfigurationException broken)
         {

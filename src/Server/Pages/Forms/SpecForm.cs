@@ -1,7 +1,9 @@
 using System.ComponentModel;
 using System.Reflection;
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Server.Pages.Forms;
 
@@ -55,6 +57,20 @@ internal sealed partial class SpecForm
     private readonly IReadOnlyDictionary<string, IReadOnlyList<SpecChoice>> _choices;
     private readonly bool _exists;
     private readonly bool _upgrades;
+
+    /// <summary>The YAML of an earlier run may remove what the cluster has now. YAML with a mistake leaves the stored spec.</summary>
+    public static ClusterSpec? ResultOf(string yaml, ClusterRow cluster)
+    {
+        var stored = cluster.ReadSpec();
+        try
+        {
+            return stored.Replace(yaml).Spec;
+        }
+        catch (ConfigurationException)
+        {
+            return stored.LastKnown;
+        }
+    }
 
     public SpecForm(
         string yaml,
