@@ -6,6 +6,7 @@ using Masterplan.Activities.Safeguards.Prerequisites;
 using Masterplan.Activities.Workflows.Runbooks;
 using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Runtime.Authoring.Verdicts;
+using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Operations.Workflows;
 
@@ -25,7 +26,7 @@ internal sealed class MissingSteps(WorkflowDrawing drawing)
     }
 
     /// <summary>The spec may already have the node, so this is no fault.</summary>
-    public static IEnumerable<string> Warnings(WorkflowDrawing drawing)
+    public static IEnumerable<StepWarning> Warnings(WorkflowDrawing drawing)
     {
         var steps = new MissingSteps(drawing);
         return
@@ -33,7 +34,9 @@ internal sealed class MissingSteps(WorkflowDrawing drawing)
             where ClusterSteps.TypeOf(step.Node) == typeof(LaunchCoreOsNode)
             where DefinitionNodes.Literal(step.Node["node"]) is { Length: > 0 }
             where !steps.Follows(step, typeof(PlanCluster)) && !steps.StepsAfterCalls.Contains(step)
-            select $"The step '{step.Name}' launches only a node that the spec has. For a new one, put 'Plan cluster' before it.";
+            select new StepWarning(
+                step.Id,
+                $"The step '{step.Name}' launches only a node that the spec has. For a new one, put 'Plan cluster' before it.");
     }
 
     private IEnumerable<(JsonObject Step, string Reason)> Find()

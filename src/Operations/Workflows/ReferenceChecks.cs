@@ -24,7 +24,7 @@ internal static partial class ReferenceChecks
         select reference.Groups["name"].Value;
 
     /// <summary>For all but the general steps, in which such a mistake prevents publishing.</summary>
-    public static IEnumerable<string> Warnings(JsonObject document, IActivityRegistry registry) =>
+    public static IEnumerable<StepWarning> Warnings(JsonObject document, IActivityRegistry registry) =>
         from step in DefinitionNodes.All(document["root"])
         let kind = registry.Find($"{step["type"]}")
         where kind is not null && !RunbookChecks.Covers(kind.ClrType)
@@ -32,7 +32,7 @@ internal static partial class ReferenceChecks
         from reference in ReferencesOf(input.Value).DistinctBy(one => one.Value)
         let warning = WarningOf(reference, kind, input.Key, step)
         where warning is not null
-        select $"In the step '{DefinitionNodes.NameOf(step)}': {warning}";
+        select new StepWarning($"{step["id"]}", $"In the step '{DefinitionNodes.NameOf(step)}': {warning}");
 
     public static string? FaultOf(Match reference, JsonObject document)
     {

@@ -22,17 +22,17 @@ internal sealed class WorkflowCalls(IEnumerable<JsonObject> documents)
 
     public bool Reaches(string from, string to) => FindWay(from, to, seen: []) is not null;
 
-    public IEnumerable<string> WarningsFor(string id)
+    public IEnumerable<StepWarning> WarningsFor(string id)
     {
         foreach (var call in CallsOf(_byId.GetValueOrDefault(id)))
         {
             if (!_byId.TryGetValue(call.Target, out var target) && !call.IsEmbedded)
-                yield return $"The step '{call.Step}' starts '{call.Target}', which is not published.";
+                yield return new(call.Id, $"The step '{call.Step}' starts '{call.Target}', which is not published.");
 
             if (target is not null && $"{call.Node["type"]}" == OperationChecks.StepType)
             {
                 foreach (var reason in OperationChecks.Of(call.Node, target))
-                    yield return $"The step '{call.Step}' cannot start '{call.Target}'. {reason}";
+                    yield return new(call.Id, $"The step '{call.Step}' cannot start '{call.Target}'. {reason}");
             }
 
             // The schedule of an operation starts the same workflow once for each cluster.
@@ -41,8 +41,10 @@ internal sealed class WorkflowCalls(IEnumerable<JsonObject> documents)
                 continue;
 
             var circle = string.Join(" → ", way.Prepend(id).Select(one => _byId[one]["name"] ?? one));
-            yield return $"The step '{call.Step}' closes a circle of calls: {circle}. "
-                + "Unless a decision ends it, the run suspends at the limit of its depth.";
+            yield return new(
+                call.Id,
+                $"The step '{call.Step}' closes a circle of calls: {circle}. "
+                    + "Unless a decision ends it, the run suspends at the limit of its depth.");
         }
     }
 
@@ -71,6 +73,8 @@ internal sealed class WorkflowCalls(IEnumerable<JsonObject> documents)
 
     private sealed record Call(JsonObject Node, string Target, bool IsEmbedded)
     {
+        public string Id => $"{Node["id"]}";
+
         public string Step => DefinitionNodes.NameOf(Node);
     }
 }

@@ -4,13 +4,14 @@ using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;
+using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Operations.Workflows;
 
 /// <summary>The clusters and nodes whose names are written in the steps of a workflow, and which of them cannot exist.</summary>
 internal sealed partial class WrittenNames
 {
-    private readonly List<(string Step, string? Cluster, string? Node)> _names;
+    private readonly List<(DrawnStep Step, string? Cluster, string? Node)> _names;
     private readonly string _title;
 
     public WrittenNames(JsonObject document)
@@ -28,15 +29,17 @@ internal sealed partial class WrittenNames
     /// <summary>A node of an existing pool may be added or removed meanwhile, so only the run can refuse it.</summary>
     /// <param name="clusters">All that the host has.</param>
     /// <param name="ofRun">The cluster for which the workflow is started, if that is known.</param>
-    public IEnumerable<string> Faults(IReadOnlyList<ClusterRow> clusters, string? ofRun)
+    public IEnumerable<StepWarning> Faults(IReadOnlyList<ClusterRow> clusters, string? ofRun)
     {
         foreach (var (step, cluster, node) in _names)
         {
             var known = clusters.FirstOrDefault(one => one.Name == (cluster ?? ofRun));
             if (cluster is not null && known is null)
-                yield return $"The step '{step}' names cluster '{cluster}', which does not exist. Correct the name.";
+                yield return new(step.Id, $"The step '{step.Name}' names cluster '{cluster}', which does not exist. Correct the name.");
             else if (node is not null && known?.ReadSpec().LastKnown is { } spec && !FitsPool(node, new(spec)))
-                yield return $"The step '{step}' names node '{node}', which cluster '{known.Name}' cannot have. Correct the name.";
+                yield return new(
+                    step.Id,
+                    $"The step '{step.Name}' names node '{node}', which cluster '{known.Name}' cannot have. Correct the name.");
         }
     }
 
@@ -46,7 +49,7 @@ internal sealed partial class WrittenNames
             return;
 
         var clusters = await services.GetRequiredService<ClusterRegistry>().ListAsync(token);
-        List<ConfigurationFault> faults = [.. Faults(clusters, ofRun).Select(fault => new ConfigurationFault("", fault))];
+        List<ConfigurationFault> faults = [.. Faults(clusters, ofRun).Select(fault => new ConfigurationFault("", fault.Text))];
         if (faults.Count > 0)
             throw new ConfigurationException($"The workflow '{_title}'", faults);
     }
@@ -58,16 +61,16 @@ internal sealed partial class WrittenNames
         || ($"{step["type"]}" == OperationChecks.StepType
             && DefinitionNodes.Literal(step["operation"]) is null or WorkflowIds.Bootstrap or WorkflowIds.Apply);
 
-    private static (string Step, string? Cluster, string? Node) NamesOf(DrawnStep step)
+    private static (DrawnStep Step, string? Cluster, string? Node) NamesOf(DrawnStep step)
     {
         if (ClusterSteps.TypeOf(step.Node) is not { } type)
-            return (step.Name, null, null);
+            return (step, null, null);
 
         // A loop or an expression may choose the cluster. A step that deletes cleans up after a pool that is gone.
         var cluster = Written(step.Node["cluster"]);
         var isOfRun = $"{step.Node["cluster"]?["expression"]?["value"]}".Length == 0 && step.Containers.All(HasNoCluster);
         var needsNode = type.IsSubclassOf(typeof(NodeActivity)) && !type.Name.StartsWith("Delete", StringComparison.Ordinal);
-        return (step.Name, cluster, needsNode && (cluster is not null || isOfRun) ? Written(step.Node["node"]) : null);
+        return (step, cluster, needsNode && (cluster is not null || isOfRun) ? Written(step.Node["node"]) : null);
 
         static bool HasNoCluster(DrawnStep loop) =>
             !ClusterSteps.Loops(loop.Node).Contains(loop.Node) && $"{loop.Node["cluster"]?["expression"]?["value"]}".Length == 0;

@@ -140,7 +140,7 @@ internal sealed class ActivityBuilder(DefinitionReader reader, DefinitionScope s
             if (value is null || References.Text(value) is "" || descriptor.Inputs.Any(input => input.JsonName == name))
                 continue;
             var known = string.Join(", ", descriptor.Inputs.Where(input => input.IsBrowsable).Select(input => input.JsonName));
-            Scope.IgnoredInputs.Add(new($"{path}.{name}", $"The step '{StepNames.Of(json)}' ignores '{name}', "
+            Scope.IgnoredInputs.Add(new(activity.Id, $"{path}.{name}: The step '{StepNames.Of(json)}' ignores '{name}', "
                 + $"because {descriptor.TypeName} has no such input. It has: {(known.Length > 0 ? known : "none")}."));
         }
     }

@@ -57,7 +57,7 @@ internal sealed class DefinitionReader(
     public (WorkflowGraph? Graph, IReadOnlyList<DefinitionFault> Faults) TryRead(JsonObject document) =>
         TryRead(document, new DefinitionScope(expressions));
 
-    public IReadOnlyList<DefinitionFault> IgnoredInputs(JsonObject document)
+    public IReadOnlyList<StepWarning> IgnoredInputs(JsonObject document)
     {
         var scope = new DefinitionScope(expressions);
         TryRead(document, scope);

@@ -11,7 +11,7 @@ internal sealed class DefinitionScope(ExpressionChecker expressions)
 
     public IReadOnlyList<DefinitionFault> Faults => _faults;
 
-    public List<DefinitionFault> IgnoredInputs { get; } = [];
+    public List<StepWarning> IgnoredInputs { get; } = [];
 
     public IEnumerable<Variable> Variables => _variables.SelectMany(scope => scope);
 

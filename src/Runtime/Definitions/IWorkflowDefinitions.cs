@@ -68,7 +68,7 @@ public interface IWorkflowDefinitions
     IReadOnlyList<DefinitionFault> Validate(string json);
 
     /// <summary>What is probably a mistake, but does not prevent publishing, such as an unknown input.</summary>
-    IReadOnlyList<string> Warnings(JsonObject document);
+    IReadOnlyList<StepWarning> Warnings(JsonObject document);
 
     /// <summary>What the workflow does with the verdicts of its steps. Empty if it cannot run.</summary>
     IReadOnlyList<VerdictHandling> Verdicts(JsonObject document);

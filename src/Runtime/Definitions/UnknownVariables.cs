@@ -30,7 +30,7 @@ internal sealed class UnknownVariables
 
     public List<DefinitionFault> Faults { get; } = [];
 
-    public List<string> Warnings { get; } = [];
+    public List<StepWarning> Warnings { get; } = [];
 
     private static IEnumerable<VariableUse> UsesIn(DrawnExpression expression)
     {
@@ -93,6 +93,6 @@ internal sealed class UnknownVariables
         if (access == VariableAccess.Read && similar is not null && !_created.Contains(null))
             Faults.Add(new(ActivityPath.Of(expression.Node["value"]!), message));
         else
-            Warnings.Add(message);
+            Warnings.Add(new(step.Id, message));
     }
 }

@@ -156,10 +156,10 @@ internal sealed partial class WorkflowDefinitions(
         }
     }
 
-    public IReadOnlyList<string> Warnings(JsonObject document) =>
+    public IReadOnlyList<StepWarning> Warnings(JsonObject document) =>
     [
         .. IdleTriggers.Warnings(reader.TryRead(document).Graph, time.GetUtcNow()),
-        .. reader.IgnoredInputs(document).Select(input => input.ToString()),
+        .. reader.IgnoredInputs(document),
         .. ScriptMembers.Warnings(new(document)),
         .. new UnknownVariables(new(document)).Warnings,
     ];

@@ -1,4 +1,5 @@
 using Masterplan.Runtime.Authoring.Verdicts;
+using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Operations.Clusters.Runbooks;
 
@@ -11,7 +12,11 @@ internal static class VerdictNotes
         where step.Stopping.Except([IMayFail.Port, .. step.Verdict.WithDone, .. step.Verdict.WithoutDone]).Any()
         select $"The run stops if the step '{step.Step}' ends with {Either(step.Stopping)}.";
 
-    public static IEnumerable<string> Untested(IEnumerable<VerdictHandling> steps) => steps.Select(WarningOf).OfType<string>();
+    public static IEnumerable<StepWarning> Untested(IEnumerable<VerdictHandling> steps) =>
+        from step in steps
+        let warning = WarningOf(step)
+        where warning is not null
+        select new StepWarning(step.StepId, warning);
 
     private static string? WarningOf(VerdictHandling step)
     {

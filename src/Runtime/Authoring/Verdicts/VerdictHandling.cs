@@ -10,7 +10,7 @@ public sealed class VerdictHandling
 
     public VerdictHandling(DrawnStep step, StepVerdict verdict)
     {
-        (Step, Verdict) = (step.Name, verdict);
+        (StepId, Step, Verdict) = (step.Id, step.Name, verdict);
         _next = step.Next.ToLookup(next => next.Port, next => next.Target.Name);
         HasCleanUp = step.Containers.Any(container => container.Node["cleanUp"] is not null);
         _mayAccept = verdict.AcceptedBy.Any(step.MayBeSwitchedOn);
@@ -27,6 +27,8 @@ public sealed class VerdictHandling
         if (uses.IsTested && !isPassedOn)
             StepBeforeTest = uses.ActingSteps().FirstOrDefault()?.Name;
     }
+
+    public string StepId { get; }
 
     /// <summary>The step's name, as the designer shows it.</summary>
     public string Step { get; }

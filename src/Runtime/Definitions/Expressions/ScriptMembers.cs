@@ -2,6 +2,7 @@ using Acornima.Ast;
 using Jint;
 using Jint.Native.Object;
 using Masterplan.Runtime.Authoring.Verdicts;
+using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Runtime.Definitions.Expressions;
 
@@ -63,12 +64,14 @@ internal static partial class ScriptMembers
         Offered().IsMatch(script) ? engine.Evaluate(Support).AsObject() : null;
 
     /// <summary>A missing method fails the run, but a missing property is silently undefined.</summary>
-    public static IEnumerable<string> Warnings(WorkflowDrawing drawing) =>
+    public static IEnumerable<StepWarning> Warnings(WorkflowDrawing drawing) =>
         from expression in drawing.Expressions
         where expression.Type == "JavaScript" || (expression.Type == "Literal" && expression.Step.Type == "Elsa.RunJavaScript")
         from member in Missing().Matches(References.Text(expression.Node["value"]) ?? "").Select(found => found.Groups[1].Value).Distinct()
-        select $"A script of the step '{expression.Step.Name}' reads '.{member}', which Elsa has on .NET values. "
-            + "Scripts get plain data here, so it is undefined unless that data has such a field.";
+        select new StepWarning(
+            expression.Step.Id,
+            $"A script of the step '{expression.Step.Name}' reads '.{member}', which Elsa has on .NET values. "
+                + "Scripts get plain data here, so it is undefined unless that data has such a field.");
 
     [GeneratedRegex("""
         \b(Count|Length|Keys|Values|Contains\w*|Add(Range)?|Clear|IndexOf|Insert|Remove(At)?|ToArray)\b

@@ -2,6 +2,7 @@ using Masterplan.Runtime.Activities;
 using Masterplan.Runtime.Activities.Scheduling;
 using Masterplan.Runtime.Authoring;
 using Masterplan.Runtime.Authoring.State;
+using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Json;
 using Timer = Masterplan.Runtime.Activities.Scheduling.Timer;
 
@@ -10,13 +11,13 @@ namespace Masterplan.Runtime.Execution.Triggers;
 /// <summary>Finds schedules and events that never start a run. Endpoints that get no request are refused instead.</summary>
 internal static class IdleTriggers
 {
-    public static IEnumerable<string> Warnings(WorkflowGraph? graph, DateTimeOffset now)
+    public static IEnumerable<StepWarning> Warnings(WorkflowGraph? graph, DateTimeOffset now)
     {
         var triggers = graph?.OwnNodes.Where(node => node.Activity is ITrigger && node.Activity.CanStartWorkflow).ToList() ?? [];
         foreach (var trigger in triggers)
         {
             if (ReasonOf(trigger.Activity, now) is { } reason)
-                yield return $"The trigger '{trigger.ShownName}' never starts a run: {reason}";
+                yield return new(trigger.Activity.Id, $"The trigger '{trigger.ShownName}' never starts a run: {reason}");
         }
 
         if (graph?.Workflow.Activation != ActivationStrategy.Singleton)
@@ -26,8 +27,10 @@ internal static class IdleTriggers
         foreach (var group in twins)
         {
             var names = string.Join("' and '", group.Select(node => node.ShownName));
-            yield return $"The triggers '{names}' fire together, but the workflow allows only one run at a time. "
-                + "Keep one trigger, and connect it to all branches.";
+            yield return new(
+                group.First().Activity.Id,
+                $"The triggers '{names}' fire together, but the workflow allows only one run at a time. "
+                    + "Keep one trigger, and connect it to all branches.");
         }
     }
 

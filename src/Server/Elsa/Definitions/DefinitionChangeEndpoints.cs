@@ -47,7 +47,15 @@ internal static class DefinitionChangeEndpoints
 
         checks.Require(draft);
         if (request.Text("warnings") == "refuse" && await checks.WarningsAsync(draft) is { Count: > 0 } warnings)
-            return ElsaJson.Json(new { Warnings = warnings, Stops = checks.Stops(draft.Document) }, StatusCodes.Status400BadRequest);
+        {
+            var refusal = new
+            {
+                Warnings = warnings.Texts(),
+                Stops = checks.Stops(draft.Document),
+                Steps = VersionChecks.StepsToMark(draft.Document, warnings),
+            };
+            return ElsaJson.Json(refusal, StatusCodes.Status400BadRequest);
+        }
 
         return await SavedAsync(await definitions.PublishAsync(draft.DefinitionId), alreadyPublished: false, context);
     }
@@ -122,7 +130,7 @@ internal static class DefinitionChangeEndpoints
             AlreadyPublished = alreadyPublished,
             ConsumingWorkflowCount = Updated(definition.Consumers).Count(),
             ValidationErrors = Array.Empty<object>(),
-            Warnings = isPublished ? [.. await checks.WarningsAsync(definition), .. leftBehind] : Array.Empty<string>(),
+            Warnings = isPublished ? [.. (await checks.WarningsAsync(definition)).Texts(), .. leftBehind] : Array.Empty<string>(),
             Stops = isPublished ? checks.Stops(definition.Document) : [],
         });
     }
@@ -190,7 +198,7 @@ internal static class DefinitionChangeEndpoints
                 checks.Require(latest);
                 var published = await definitions.PublishAsync(id, cancellationToken);
                 consumers.AddRange(published.Consumers);
-                List<string> found = [.. await checks.WarningsAsync(published), .. await checks.LeftBehindAsync(id)];
+                List<string> found = [.. (await checks.WarningsAsync(published)).Texts(), .. await checks.LeftBehindAsync(id)];
                 if (found.Count > 0)
                     warnings[id] = found;
             }

@@ -32,7 +32,7 @@ internal sealed class VersionChecks(IActivityRegistry registry, IWorkflowDefinit
             throw new DefinitionException(draft.DefinitionId, faults);
     }
 
-    public IReadOnlyList<string> Warnings(JsonObject document) =>
+    public IReadOnlyList<StepWarning> Warnings(JsonObject document) =>
     [
         .. definitions.Warnings(document),
         .. ReferenceChecks.Warnings(document, registry),
@@ -43,9 +43,9 @@ internal sealed class VersionChecks(IActivityRegistry registry, IWorkflowDefinit
     ];
 
     /// <summary>Also those that depend on the host's other workflows and its clusters.</summary>
-    public async Task<IReadOnlyList<string>> WarningsAsync(WorkflowDefinition version)
+    public async Task<IReadOnlyList<StepWarning>> WarningsAsync(WorkflowDefinition version)
     {
-        List<string> warnings = [.. Warnings(version.Document)];
+        List<StepWarning> warnings = [.. Warnings(version.Document)];
         var known = await clusters.ListAsync();
         warnings.AddRange(new WrittenNames(version.Document).Faults(known, ofRun: null));
         warnings.AddRange(NameWarnings.OfPools(new(version.Document), known));
@@ -57,6 +57,16 @@ internal sealed class VersionChecks(IActivityRegistry registry, IWorkflowDefinit
 
         return warnings;
     }
+
+    /// <summary>The steps with a warning, and those that contain them.</summary>
+    public static IReadOnlyList<string> StepsToMark(JsonObject document, IEnumerable<StepWarning> warnings) =>
+    [
+        .. new WorkflowDrawing(document).Steps
+            .IntersectBy(warnings.Select(warning => warning.StepId), step => step.Id)
+            .SelectMany(step => step.Containers.Append(step))
+            .Select(step => step.Id)
+            .Distinct(),
+    ];
 
     /// <summary>The published workflows that embed another version of this one than the published one.</summary>
     public async Task<IReadOnlyList<string>> LeftBehindAsync(string definitionId)
@@ -77,12 +87,12 @@ internal sealed class VersionChecks(IActivityRegistry registry, IWorkflowDefinit
     public IReadOnlyList<string> Stops(JsonObject document) => [.. VerdictNotes.Stops(definitions.Verdicts(document))];
 
     /// <summary>A shipped workflow reports its failures through its goal, so only the warnings about edits are left.</summary>
-    private IEnumerable<string> DrawingWarnings(JsonObject document)
+    private IEnumerable<StepWarning> DrawingWarnings(JsonObject document)
     {
         var shipped = release.Find($"{document["definitionId"]}");
         return WarningsOf(new(document)).Except(shipped is null ? [] : WarningsOf(new(shipped.Document)));
 
-        IEnumerable<string> WarningsOf(WorkflowDrawing drawing) =>
+        IEnumerable<StepWarning> WarningsOf(WorkflowDrawing drawing) =>
             [.. LoopWarnings.Of(drawing), .. DeadStepWarnings.Of(drawing, registry), .. FailurePathWarnings.Of(drawing)];
     }
 }

@@ -13,6 +13,7 @@
  * @property {(title: string, content: Node[], ...buttons: (Node | string)[]) => Promise<string>} ask
  * @property {(title: string, lines: string[]) => Promise<string>} tell
  * @property {(response: Response) => Promise<string[]>} faults
+ * @property {(ids: string[]) => void} mark Frames these steps on the canvas.
  * @property {() => string | null} editedId
  */
 
@@ -129,12 +130,13 @@ export class Drafts {
    * @returns {Promise<{ response: Response, read: string[] }>}
    */
   async publish(id, edit) {
-    const { make, ask } = this.#studio;
+    const { make, ask, mark } = this.#studio;
     const response = await this.save(id, edit, '?warnings=refuse');
-    const { warnings, stops } = response.status === 400 ? await response.clone().json() : { warnings: null, stops: [] };
+    const { warnings, stops = [], steps = [] } = response.status === 400 ? await response.clone().json() : {};
     if (!warnings)
       return { response, read: [] };
 
+    mark(steps);
     const read = [...warnings, ...stops];
     const buttons = [make('button', {}, 'Cancel'), ' ', make('button', { value: 'publish' }, 'Publish anyway')];
     if (await ask('Publish in spite of these warnings?', read.map(line => make('p', {}, line)), ...buttons) === 'publish')

@@ -402,7 +402,7 @@
 
   let drafts;
   const draftsLoaded = import('/assets/studio-drafts.js')
-    .then(({ Drafts }) => drafts = new Drafts({ send, post, make, ask, tell, faults, editedId }));
+    .then(({ Drafts }) => drafts = new Drafts({ send, post, make, ask, tell, faults, mark, editedId }));
 
   // The answer is the query that starts exactly this plan, or null.
   const confirmPlan = async (id, body) => {

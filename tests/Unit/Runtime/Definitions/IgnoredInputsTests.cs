@@ -1,3 +1,4 @@
+using Masterplan.Runtime.Definitions;
 using static Masterplan.Runtime.Tests.Flow;
 
 namespace Masterplan.Runtime.Tests.Definitions;
@@ -11,7 +12,7 @@ public sealed class IgnoredInputsTests
         var write = Activity("Elsa.WriteLine", "W", ("text", Literal("hello")), ("txet", Js("1")), ("empty", Literal("")), ("plain", 1));
         var definition = Definition("typo", Sequence(Activity("Elsa.If", "If", ("condition", Literal(true)), ("then", write))));
 
-        runtime.Definitions.Warnings(definition).ShouldBe(
+        runtime.Definitions.Warnings(definition).Texts().ShouldBe(
             ["root.activities[0].then.txet: The step 'W' ignores 'txet', because Elsa.WriteLine has no such input. It has: text."]);
         await runtime.RunAsync(definition);
         runtime.Lines.ShouldBe(["hello"]);

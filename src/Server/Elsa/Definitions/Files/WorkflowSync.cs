@@ -211,7 +211,7 @@ internal sealed class WorkflowSync(
     private async Task<WorkflowFileLine> LineOfAsync(FileChange change, WorkflowCalls calls, bool isPublished)
     {
         var file = change.File;
-        List<string> warnings = [.. checks.Warnings(file.Document), .. calls.WarningsFor(file.Id)];
+        List<string> warnings = checks.Warnings(file.Document).Concat(calls.WarningsFor(file.Id)).Texts();
         if (!change.IsDue)
             warnings.AddRange(checks.Faults(file.Document).Select(fault => fault.Message));
         else if (isPublished && change.Published is not null)

@@ -52,6 +52,7 @@ internal sealed record MergeOffer(
         return faults.Concat(warnings).Select(reason => new MergeConflict("The merged version", reason));
 
         IEnumerable<string> WarningsOf(JsonObject document) =>
-            UnreachableSteps.Faults(document, registry).Select(fault => fault.Reason).Concat(definitions.Warnings(document));
+            UnreachableSteps.Faults(document, registry).Select(fault => fault.Reason)
+                .Concat(definitions.Warnings(document).Select(warning => warning.Text));
     }
 }

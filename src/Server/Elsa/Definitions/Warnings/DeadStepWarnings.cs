@@ -12,21 +12,23 @@ internal static class DeadStepWarnings
     /// <summary>These steps can take several of their ports at once.</summary>
     private static readonly string[] Forks = ["Elsa.FlowFork", "Elsa.RunJavaScript", "Elsa.BulkDispatchWorkflows"];
 
-    public static IEnumerable<string> Of(WorkflowDrawing drawing, IActivityRegistry registry) =>
+    public static IEnumerable<StepWarning> Of(WorkflowDrawing drawing, IActivityRegistry registry) =>
         AfterEndings(drawing).Concat(StuckJoins(drawing)).Concat(UnknownOutputs(drawing, registry));
 
-    private static IEnumerable<string> AfterEndings(WorkflowDrawing drawing) =>
+    private static IEnumerable<StepWarning> AfterEndings(WorkflowDrawing drawing) =>
         from step in drawing.Steps
         where step.Previous.Count > 0 && step.Previous.All(line => Endings.Contains(line.Source.Type))
-        select $"The step '{step.Name}' never runs, because nothing follows '{step.Previous[0].Source.Name}'.";
+        select new StepWarning(step.Id, $"The step '{step.Name}' never runs, because nothing follows '{step.Previous[0].Source.Name}'.");
 
-    private static IEnumerable<string> StuckJoins(WorkflowDrawing drawing) =>
+    private static IEnumerable<StepWarning> StuckJoins(WorkflowDrawing drawing) =>
         from step in drawing.Steps
         where step.Previous.Count > 1 && WaitsForAll(step)
         let choices = step.Previous.SelectMany(OnlyWayTo).Where(IsChoice).GroupBy(line => line.Source, line => line.Port)
         from choice in choices.Where(ports => ports.Distinct().Count() > 1).Take(1)
-        select $"The step '{step.Name}' waits for all its branches, but '{choice.Key.Name}' takes only one of them. "
-            + "Use the mode Stream or Wait all active.";
+        select new StepWarning(
+            step.Id,
+            $"The step '{step.Name}' waits for all its branches, but '{choice.Key.Name}' takes only one of them. "
+                + "Use the mode Stream or Wait all active.");
 
     private static bool WaitsForAll(DrawnStep step)
     {
@@ -51,7 +53,7 @@ internal static class DeadStepWarnings
         return line.Port != StepVerdict.Done && !takesSeveral;
     }
 
-    private static IEnumerable<string> UnknownOutputs(WorkflowDrawing drawing, IActivityRegistry registry)
+    private static IEnumerable<StepWarning> UnknownOutputs(WorkflowDrawing drawing, IActivityRegistry registry)
     {
         var byId = drawing.Steps.Select(step => (Name: step.Id, Step: step));
         var byName = drawing.Steps.Select(step => (Name: $"{step.Node["name"]}", Step: step));
@@ -62,7 +64,7 @@ internal static class DeadStepWarnings
             from call in expression.OutputCalls
             let fault = FaultOf(steps[call.Step].FirstOrDefault(), call.Output, registry)
             where fault is not null
-            select $"The step '{expression.Step.Name}' reads an output of '{call.Step}', {fault}.";
+            select new StepWarning(expression.Step.Id, $"The step '{expression.Step.Name}' reads an output of '{call.Step}', {fault}.");
         return warnings.Distinct();
     }
 

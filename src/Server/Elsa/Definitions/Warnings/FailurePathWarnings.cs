@@ -1,5 +1,6 @@
 using Masterplan.Operations.Clusters.Runbooks;
 using Masterplan.Runtime.Authoring.Verdicts;
+using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Server.Elsa.Definitions.Warnings;
 
@@ -9,12 +10,14 @@ internal static class FailurePathWarnings
     /// <summary>Workflows ask whether something exists, and expect this answer.</summary>
     private const string NotFound = "404";
 
-    public static IEnumerable<string> Of(WorkflowDrawing drawing) =>
+    public static IEnumerable<StepWarning> Of(WorkflowDrawing drawing) =>
         from step in drawing.Steps
         let ports = PathsOf(step).Where(path => path.Key != NotFound && MaySucceed([.. path], step)).Select(path => path.Key).ToList()
         where ports.Count > 0
-        select $"If the step '{step.Name}' ends with {VerdictNotes.Either(ports)}, the run can still end as succeeded. "
-            + "To report the failure, end that path with 'Fail run'.";
+        select new StepWarning(
+            step.Id,
+            $"If the step '{step.Name}' ends with {VerdictNotes.Either(ports)}, the run can still end as succeeded. "
+                + "To report the failure, end that path with 'Fail run'.");
 
     private static ILookup<string, DrawnStep> PathsOf(DrawnStep step)
     {

@@ -1,5 +1,6 @@
 using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Authoring.Verdicts;
+using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Json;
 
 namespace Masterplan.Server.Elsa.Definitions.Warnings;
@@ -21,7 +22,7 @@ internal static class LoopWarnings
         "Masterplan.Notify", "Masterplan.CheckHealth",
     ];
 
-    public static IEnumerable<string> Of(WorkflowDrawing drawing)
+    public static IEnumerable<StepWarning> Of(WorkflowDrawing drawing)
     {
         var circling = Circling(drawing.Steps);
         foreach (var first in drawing.Steps.Where(circling.Contains))
@@ -40,14 +41,16 @@ internal static class LoopWarnings
         }
     }
 
-    private static string? WarningOf(List<DrawnStep> loop)
+    private static StepWarning? WarningOf(List<DrawnStep> loop)
     {
         var lines = loop.SelectMany(step => step.Next).ToList();
         var inside = loop.ToHashSet();
         if (lines.Find(line => BadPorts.IsBad(line) && IsPrompt(line) && inside.Contains(line.Target)) is { } retry)
         {
-            return $"After '{retry.Port}', the step '{retry.Source.Name}' runs again without a pause. "
-                + "Put a 'Delay' into the loop, and limit its rounds.";
+            return new(
+                retry.Source.Id,
+                $"After '{retry.Port}', the step '{retry.Source.Name}' runs again without a pause. "
+                    + "Put a 'Delay' into the loop, and limit its rounds.");
         }
 
         if (loop.SelectMany(step => step.Tree).FirstOrDefault(Sends) is { } sender)
@@ -55,11 +58,11 @@ internal static class LoopWarnings
 
         var isEndless = lines.Count > 0 && lines.TrueForAll(line => line.Port == StepVerdict.Done && inside.Contains(line.Target));
         var mayBeLeft = loop.Exists(step => step.Children.Count > 0 || step.Type == "Elsa.RunJavaScript");
-        return isEndless && !mayBeLeft ? $"The loop with the step '{loop[0].Name}' has no pause and no way out." : null;
+        return isEndless && !mayBeLeft ? new(loop[0].Id, $"The loop with the step '{loop[0].Name}' has no pause and no way out.") : null;
     }
 
-    private static string Floods(DrawnStep sender) =>
-        $"A loop repeats the step '{sender.Name}' without a pause. If it retries or polls, put a 'Delay' into it.";
+    private static StepWarning Floods(DrawnStep sender) =>
+        new(sender.Id, $"A loop repeats the step '{sender.Name}' without a pause. If it retries or polls, put a 'Delay' into it.");
 
     /// <summary>Leaves out the steps that lie before all loops, so that a drawing without loops is read once.</summary>
     private static HashSet<DrawnStep> Circling(IReadOnlyList<DrawnStep> steps)

@@ -3,6 +3,7 @@ using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.Drains;
 using Masterplan.Operations.Workflows;
 using Masterplan.Runtime.Authoring.Verdicts;
+using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Server.Elsa.Definitions.Warnings;
 
@@ -10,7 +11,7 @@ namespace Masterplan.Server.Elsa.Definitions.Warnings;
 internal static class NameWarnings
 {
     /// <summary>A workflow that cordons one node and uncordons another leaves the first without pods.</summary>
-    public static IEnumerable<string> OfCordons(WorkflowDrawing drawing)
+    public static IEnumerable<StepWarning> OfCordons(WorkflowDrawing drawing)
     {
         var cordoned = NodesOf(drawing, typeof(CordonNode), typeof(DrainNode));
         var uncordoned = NodesOf(drawing, typeof(UncordonNode));
@@ -20,11 +21,11 @@ internal static class NameWarnings
         return
             from one in cordoned
             where one.Node is not null && !uncordoned.Exists(other => AreSame(one.Node, other.Node!))
-            select $"The step '{one.Step}' cordons node '{one.Node}', but no step uncordons that node.";
+            select new StepWarning(one.Step.Id, $"The step '{one.Step.Name}' cordons node '{one.Node}', but no step uncordons that node.");
     }
 
     /// <summary>A step without a cluster may run on any, so one cluster with that pool or node is enough.</summary>
-    public static IEnumerable<string> OfPools(WorkflowDrawing drawing, IReadOnlyList<ClusterRow> clusters)
+    public static IEnumerable<StepWarning> OfPools(WorkflowDrawing drawing, IReadOnlyList<ClusterRow> clusters)
     {
         if (drawing.Steps.Any(step => WrittenNames.MayStoreSpec(step.Node)))
             yield break;
@@ -39,21 +40,23 @@ internal static class NameWarnings
 
             var pools = plans.SelectMany(WrittenNames.PoolsOf).Distinct().ToList();
             if (WrittenNames.Written(step.Node["pool"]) is { } pool && !pools.Contains(pool))
-                yield return $"The step '{step.Name}' names pool '{pool}', which does not exist. Known: {string.Join(", ", pools)}.";
+                yield return new(
+                    step.Id,
+                    $"The step '{step.Name}' names pool '{pool}', which does not exist. Known: {string.Join(", ", pools)}.");
 
             var node = cluster is null ? WrittenNames.Written(step.Node["node"]) : null;
             if (node is not null && !plans.Exists(plan => WrittenNames.FitsPool(node, plan)))
-                yield return $"The step '{step.Name}' names node '{node}', which none of your clusters can have.";
+                yield return new(step.Id, $"The step '{step.Name}' names node '{node}', which none of your clusters can have.");
         }
     }
 
     private static bool HasName(JsonObject step) => (WrittenNames.Written(step["pool"]) ?? WrittenNames.Written(step["node"])) is not null;
 
-    private static List<(string Step, string? Node)> NodesOf(WorkflowDrawing drawing, params Type[] types) =>
+    private static List<(DrawnStep Step, string? Node)> NodesOf(WorkflowDrawing drawing, params Type[] types) =>
     [
         .. from step in drawing.Steps
            where types.Contains(ClusterSteps.TypeOf(step.Node))
-           select (step.Name, WrittenNames.Written(step.Node["node"])),
+           select (step, WrittenNames.Written(step.Node["node"])),
     ];
 
     /// <summary>A name may lack its cluster, as worker-1.</summary>

@@ -40,7 +40,7 @@ public sealed class InputReferencesTests(SharedServer shared) : IClassFixture<Sh
         foreach (var (kind, input) in inputs)
         {
             var step = StepOf(kind, input.JsonName, Literal("a-${output:Earlier.First}-${input:Text}"));
-            var warnings = shared.Server.Services.GetRequiredService<VersionChecks>().Warnings(step.Root.AsObject());
+            var warnings = shared.Server.Services.GetRequiredService<VersionChecks>().Warnings(step.Root.AsObject()).Texts();
             faults.AddRange(warnings.Where(warning => warning.Contains("${")));
 
             var isEvaluatedFirst = InputReferences.UseOf(kind, input) == ReferenceUse.ByRuntime && input.AutoEvaluate && !input.IsSensitive;

@@ -91,7 +91,7 @@ public sealed class DeadTriggerTests
             var triggers = Enumerable.Range(0, row.Count).Select(index =>
                 Activity($"Elsa.{row.Type}", $"t{index}", (row.Input, Literal(row.Value)), ("canStartWorkflow", true)));
             var saved = Save("late", new() { ["activationStrategyType"] = row.Strategy }, [.. triggers]);
-            return string.Concat(definitions.Warnings(JsonNode.Parse(saved)!["model"]!.DeepClone().AsObject()));
+            return string.Concat(definitions.Warnings(JsonNode.Parse(saved)!["model"]!.DeepClone().AsObject()).Texts());
         });
 
         rows.Zip(warnings).Where(pair => !Fits(pair.Second, pair.First.Warning)).ShouldBeEmpty();

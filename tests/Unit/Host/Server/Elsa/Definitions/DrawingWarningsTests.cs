@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Masterplan.Host.Tests.Web;
 using Masterplan.Operations.Workflows;
+using Masterplan.Runtime.Definitions;
 using Masterplan.Server.Elsa.Definitions;
 using Microsoft.Extensions.DependencyInjection;
 using static Masterplan.Host.Tests.Server.Api.EndpointFlow;
@@ -73,7 +74,7 @@ public sealed class DrawingWarningsTests(SharedServer shared) : IClassFixture<Sh
         var copy = Release.OfProgram().Find("staged-upgrade")!.Document;
         copy["definitionId"] = "mine";
 
-        Checks.Warnings(copy).ShouldContain(warning => warning.Contains("can still end as succeeded"));
+        Checks.Warnings(copy).Texts().ShouldContain(warning => warning.Contains("can still end as succeeded"));
     }
 
     private static JsonObject Step(string id) => id.TrimEnd('2') switch
@@ -117,7 +118,7 @@ public sealed class DrawingWarningsTests(SharedServer shared) : IClassFixture<Sh
 
     private void Check(string lines, string? warning)
     {
-        var warnings = Checks.Warnings(new JsonObject { ["definitionId"] = "drawn", ["root"] = Chart("flow", lines) });
+        var warnings = Checks.Warnings(new JsonObject { ["definitionId"] = "drawn", ["root"] = Chart("flow", lines) }).Texts();
 
         if (warning is null)
             warnings.ShouldBeEmpty();

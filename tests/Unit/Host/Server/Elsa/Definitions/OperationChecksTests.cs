@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Masterplan.Operations.Workflows;
+using Masterplan.Runtime.Definitions;
 using static Masterplan.Host.Tests.Server.Api.EndpointFlow;
 
 namespace Masterplan.Host.Tests.Server.Elsa.Definitions;
@@ -33,6 +34,6 @@ public sealed class OperationChecksTests
     {
         var step = Activity("Masterplan.RunOperation", "run", ("operation", Literal(operation)), ("inputs", inputs));
         var own = new JsonObject { ["definitionId"] = "own", ["root"] = step };
-        return new WorkflowCalls([own, Shipped.Find(operation)!.Document]).WarningsFor("own");
+        return new WorkflowCalls([own, Shipped.Find(operation)!.Document]).WarningsFor("own").Texts();
     }
 }

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Masterplan.Host.Tests.Web;
+using Masterplan.Runtime.Definitions;
 using Masterplan.Server.Elsa.Definitions;
 using Microsoft.Extensions.DependencyInjection;
 using static Masterplan.Host.Tests.Server.Api.EndpointFlow;
@@ -25,7 +26,7 @@ public sealed class ReferenceChecksTests(SharedServer shared) : IClassFixture<Sh
         var document = JsonNode.Parse("""{"definitionId": "mine", "inputs": [{"name": "Text"}]}""")!.AsObject();
         document["root"] = Activity(type, "Work", (input, Literal(text)));
 
-        var warnings = shared.Server.Services.GetRequiredService<VersionChecks>().Warnings(document);
+        var warnings = shared.Server.Services.GetRequiredService<VersionChecks>().Warnings(document).Texts();
 
         warnings.Count(one => one.Contains(warning ?? "In the step")).ShouldBe(warning is null ? 0 : 1);
     }
