@@ -43,13 +43,13 @@ internal static class BootstrapBench
         return [Row(size, "from nothing", speed, first), Row(size, "unchanged", SecondSpeed, second), Row(size, "plan", SecondSpeed, plan with { Start = TimeSpan.Zero })];
     }
 
-    /// <summary>Without the plan, which earlier releases did not make from a look at the cluster.</summary>
     private static async Task<IEnumerable<(string What, double Time)>> TimesAsync(string executable, ClusterSize size, double speed)
     {
         await using var program = new MeasuredProgram(executable, size);
         var first = await program.BootstrapAsync(speed);
         await program.SetSpeedAsync(SecondSpeed);
         var second = await program.BootstrapAsync(SecondSpeed);
+        var plan = await program.PlanAsync(SecondSpeed);
         return
         [
             ($"{size} from nothing, wall s", first.Wall.TotalSeconds),
@@ -57,6 +57,7 @@ internal static class BootstrapBench
             ($"{size} from nothing, waits s", first.Chain.TotalSeconds),
             ($"{size} from nothing, cpu s", (first.Cpu + first.RehearsalCpu).TotalSeconds),
             ($"{size} unchanged, wall s", second.Wall.TotalSeconds),
+            ($"{size} plan, wall s", plan.Wall.TotalSeconds),
         ];
     }
 

@@ -18,6 +18,7 @@ internal static class Alternation
         {
             other.AddRange(await measure(peer));
             own.AddRange(await measure(program));
+            await Console.Error.WriteLineAsync($"Round {round + 1} of {rounds}: {own[^1].What} {own[^1].Time:0.##}, other {other[^1].Time:0.##}");
         }
 
         return [.. own.Select(one => one.What).Distinct().Select(what => Row(what, Median(own, what), Median(other, what)))];
