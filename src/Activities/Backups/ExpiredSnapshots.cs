@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Kubernetes;

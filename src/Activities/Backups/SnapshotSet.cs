@@ -1,6 +1,4 @@
-using System.Collections.Concurrent;
 using Masterplan.Activities.Cloud;
-using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Activities.Workflows.Steps;

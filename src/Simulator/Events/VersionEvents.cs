@@ -1,7 +1,6 @@
 using Masterplan.Runtime.Definitions;
 using Masterplan.Runtime.Runs;
 using Masterplan.Simulator.Checks;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Simulator.Events;
 

@@ -78,7 +78,7 @@ public sealed class ReviveMasters : CloudActivity, IPreviewed
         $"If '{stopped}' does not answer five minutes after its start, its machine is replaced. "
         + "If most masters are lost then, etcd is restored.";
 
-    private Progress WaitForMasters(ClusterScope scope, Damage damage, List<string> away)
+    private static Progress WaitForMasters(ClusterScope scope, Damage damage, List<string> away)
     {
         var mayElect = damage is { HasMajority: true, HasQuorum: false, IsHalfRestored: false };
         if ((away.Count > 0 || mayElect) && IsPatient(scope))

@@ -56,9 +56,8 @@ internal static class AddOnInstaller
             if (!serving.IsDone)
                 return serving;
 
-            var path = ApiPath.Of(expected);
             var isDeleted = FutureCluster.HasDeleted(scope, FutureCluster.IdOf(expected));
-            var live = isDeleted ? null : await api.GetAsync(path, scope.CancellationToken);
+            var live = isDeleted ? null : await api.GetAsync(ApiPath.Of(expected), scope.CancellationToken);
             var handover = HandoverOf(expected, live);
             TunedFields.Keep(expected, handover?.Inherited ?? live);
             if (handover is null && ObjectDrift.IsAsDesired(expected, live))
@@ -69,26 +68,33 @@ internal static class AddOnInstaller
                 continue;
             }
 
-            var fields = live is null ? null : ObjectDrift.Differences(expected, live).ToList();
-            NoteOverwrite(scope, addOn, expected, live);
-            if (handover is not null)
-            {
-                await CheckAsync(scope, api, handover, expected);
-                fields!.AddRange(handover.Surplus(expected));
-            }
-
-            var change = Change.Of(Verbs.Apply, Subjects.ApiPath, path) with { Fields = fields };
-            await scope.ChangeAsync([change], async () =>
-            {
-                if (handover is not null)
-                    await handover.TransferAsync(api, path, scope.CancellationToken);
-                await api.ApplyAsync(path, expected, scope.CancellationToken);
-            });
+            await WriteAsync(scope, api, addOn, expected, live, handover);
             hasNewKinds |= isKind;
-            FutureCluster.Of(scope)?.NoteApplied(expected, isOfAddOn: true);
         }
 
         return progress;
+    }
+
+    private static async Task WriteAsync(
+        ClusterScope scope, KubernetesApi api, AddOn addOn, JsonObject expected, JsonObject? live, Handover? handover)
+    {
+        var path = ApiPath.Of(expected);
+        var fields = live is null ? null : ObjectDrift.Differences(expected, live).ToList();
+        NoteOverwrite(scope, addOn, expected, live);
+        if (handover is not null)
+        {
+            await CheckAsync(scope, api, handover, expected);
+            fields!.AddRange(handover.Surplus(expected));
+        }
+
+        var change = Change.Of(Verbs.Apply, Subjects.ApiPath, path) with { Fields = fields };
+        await scope.ChangeAsync([change], async () =>
+        {
+            if (handover is not null)
+                await handover.TransferAsync(api, path, scope.CancellationToken);
+            await api.ApplyAsync(path, expected, scope.CancellationToken);
+        });
+        FutureCluster.Of(scope)?.NoteApplied(expected, isOfAddOn: true);
     }
 
     private static void NoteOverwrite(ClusterScope scope, AddOn addOn, JsonObject expected, JsonObject? live)

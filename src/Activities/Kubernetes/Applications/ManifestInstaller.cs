@@ -3,7 +3,6 @@ using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes.Workloads;
 using Masterplan.Activities.Workflows.Scopes;
-using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Kubernetes.Applications;
 

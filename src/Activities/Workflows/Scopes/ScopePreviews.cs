@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Workflows.Steps;
 

@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
-using Masterplan.Activities.Certificates.Keys;
 using Masterplan.Activities.Clusters.Records;
-using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Activities.Workflows.Scopes;

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Masterplan.Activities.Certificates.Keys;
 using Masterplan.Activities.Clusters.Records;
 
 namespace Masterplan.Activities.Workflows.Scopes;

@@ -2,7 +2,6 @@ using Acornima.Ast;
 using Jint;
 using Jint.Native.Object;
 using Masterplan.Runtime.Authoring.Verdicts;
-using Masterplan.Runtime.Definitions;
 
 namespace Masterplan.Runtime.Definitions.Expressions;
 

@@ -30,7 +30,7 @@ public sealed class OperationChecksTests
     public void Right_or_computed_inputs_get_no_warning(string syntax, string inputs) =>
         WarningsOf("worker-add", Input(syntax, inputs)).ShouldBeEmpty();
 
-    private static IEnumerable<string> WarningsOf(string operation, JsonObject inputs)
+    private static List<string> WarningsOf(string operation, JsonObject inputs)
     {
         var step = Activity("Masterplan.RunOperation", "run", ("operation", Literal(operation)), ("inputs", inputs));
         var own = new JsonObject { ["definitionId"] = "own", ["root"] = step };
