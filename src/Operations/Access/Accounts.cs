@@ -156,30 +156,21 @@ internal sealed partial class Accounts(AccessStore store, ISecretStore secrets, 
         if (user.PasswordHash.Length == 0)
             throw new ConfigurationException($"The user '{name}'", "name", "The identity provider's groups decide for this user.");
 
-        await store.ChangeAsync(list =>
-        {
-            if (needsAdmin && role != AccessRole.Admin)
-                KeepLastAdmin(list, name);
-            return list with { Users = [.. list.Users.Select(one => IsNamed(one.Name, name) ? WithRole(one) : one)] };
-        });
+        await ChangeUsersAsync(
+            name, needsAdmin && role != AccessRole.Admin, users => users.Select(one => IsNamed(one.Name, name) ? WithRole(one) : one));
         return true;
 
         UserAccount WithRole(UserAccount one) => one with { Role = role, Clusters = role == AccessRole.Operator ? one.Clusters : null };
     }
 
-    /// <summary>A change calls this on the list that it writes, so that two admins cannot remove each other at once.</summary>
-    public static void KeepLastAdmin(AccessList list, string name)
+    public void KeepLastAdmin(string name)
     {
-        if (list.Users.Where(user => user.Role == AccessRole.Admin).ToList() is [var only] && IsNamed(only.Name, name))
-            throw new ConfigurationException($"The user '{name}'", "name", "This is the last admin. Add another one first.");
+        if (IsLastAdmin(List, name))
+            throw LastAdminStays(name);
     }
 
-    public Task<bool> RemoveUserAsync(string name, bool needsAdmin = false) => store.ChangeAsync(list =>
-    {
-        if (needsAdmin)
-            KeepLastAdmin(list, name);
-        return list with { Users = [.. list.Users.Where(user => !IsNamed(user.Name, name))] };
-    });
+    public Task<bool> RemoveUserAsync(string name, bool needsAdmin = false) =>
+        ChangeUsersAsync(name, needsAdmin, users => users.Where(user => !IsNamed(user.Name, name)));
 
     public Task EndSessionAsync(string session, DateTimeOffset now) => store.ChangeAsync(list => list with
     {
@@ -208,6 +199,25 @@ internal sealed partial class Accounts(AccessStore store, ISecretStore secrets, 
 
     public static string RandomText() =>
         Convert.ToBase64String(RandomNumberGenerator.GetBytes(32)).TrimEnd('=').Replace('+', '-').Replace('/', '_');
+
+    /// <summary>Checks the list that it writes, so that two admins cannot remove each other at once.</summary>
+    private async Task<bool> ChangeUsersAsync(
+        string name, bool keepsAdmin, Func<IEnumerable<UserAccount>, IEnumerable<UserAccount>> change)
+    {
+        var isRefused = false;
+        var isChanged = await store.ChangeAsync(list =>
+        {
+            isRefused = keepsAdmin && IsLastAdmin(list, name);
+            return isRefused ? list : list with { Users = [.. change(list.Users)] };
+        });
+        return isRefused ? throw LastAdminStays(name) : isChanged;
+    }
+
+    private static bool IsLastAdmin(AccessList list, string name) =>
+        list.Users.Where(user => user.Role == AccessRole.Admin).ToList() is [var only] && IsNamed(only.Name, name);
+
+    private static ConfigurationException LastAdminStays(string name) =>
+        new($"The user '{name}'", "name", "This is the last admin. Add another one first.");
 
     private static UserAccount User(string name, AccessRole role, string password) =>
         new(name, role, Hasher.HashPassword(null!, password), RandomText());

@@ -118,7 +118,7 @@ internal static class UserEndpoints
             return DoneOrUnknown(isDone: false, "user", name);
 
         if (NeedsAdmin(context))
-            Accounts.KeepLastAdmin(accounts.List, name);
+            accounts.KeepLastAdmin(name);
 
         var subject = $"The removal of '{name}'";
         var theirKeys = $"Their keys are: {string.Join(", ", keys.DefaultIfEmpty("none"))}.";
