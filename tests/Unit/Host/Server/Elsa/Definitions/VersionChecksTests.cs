@@ -110,6 +110,8 @@ public sealed class VersionChecksTests(TwoClusters fixture) : IClassFixture<TwoC
 
         (await PostAsync($"{Path}?warnings=refuse", body)).ShouldBe(HttpStatusCode.BadRequest, "which does not exist");
         (await Definitions.FindAsync(_id, VersionOptions.Published, Token)).ShouldBeNull();
+        var marked = JsonNode.Parse((await PostAsync($"{Path}?warnings=refuse", body)).Text)!["steps"]!.AsArray();
+        marked.GetValues<string>().ShouldContain("first");
 
         (await PostAsync(Path, body)).ShouldBe(HttpStatusCode.OK, "which does not exist");
         (await Definitions.FindAsync(_id, VersionOptions.Published, Token)).ShouldNotBeNull();
