@@ -64,9 +64,12 @@ public sealed class PaletteSweepTests : IAsyncDisposable
         if (planned.Lines.Count == 0)
             return [$"Its plan fails: {planned.Errors}"];
 
-        var plan = JsonSerializer.Deserialize<RunPreview>(planned.Summary.Text, JsonSerializerOptions.Web)!;
         var run = await RunForAnHourAsync();
         var id = run.Lines[0]["run"];
+        if (id.Length == 0)
+            return await JudgeRefusedStartAsync(planned, run);
+
+        var plan = JsonSerializer.Deserialize<RunPreview>(planned.Summary.Text, JsonSerializerOptions.Web)!;
         var changes = await Stage.ChangesAsync(id);
         var isTouched = await FingerprintAsync() != _untouched;
         var findings = Compare(plan, run, changes, isTouched).ToList();
@@ -79,6 +82,15 @@ public sealed class PaletteSweepTests : IAsyncDisposable
         await Stage.DisposeAsync();
         _stage = null;
         return findings;
+    }
+
+    /// <summary>A start refuses a node that cannot exist.</summary>
+    private async Task<List<string>> JudgeRefusedStartAsync(Ended planned, Ended run)
+    {
+        if (run.ExitCode != 2 || planned.ExitCode == 0)
+            return [$"Its plan ends with {planned.ExitCode}, but no run starts: {run}"];
+
+        return await FingerprintAsync() == _untouched ? [] : ["The refused start has changed the cluster or its records."];
     }
 
     /// <summary>Some steps wait without a deadline.</summary>
