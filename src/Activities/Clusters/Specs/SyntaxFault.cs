@@ -12,13 +12,14 @@ internal sealed partial record SyntaxFault(int Line, int Column, string Cause)
         ? At(yaml, found.Index, $"The text has the control character U+{(int)found.Value[0]:X4}. Save the file as UTF-8 text without it.")
         : null;
 
-    /// <summary>YamlDotNet may report a tab at the line before it.</summary>
+    /// <summary>YamlDotNet may report a tab at the line before it, or at the start of its mapping.</summary>
     public static SyntaxFault Of(string yaml, YamlException exception)
     {
         var (start, end) = (exception.Start, exception.End);
         var tab = IndentingTab().Match(yaml, (int)start.Index);
         var ofTab = At(yaml, tab.Index + tab.Length, "The line is indented with a tab. YAML takes only spaces there.");
-        if (tab.Success && ofTab.Line <= end.Line + 1)
+        var isAboutTab = ofTab.Line <= end.Line + 1 || exception.Message.Contains(" tab ", StringComparison.Ordinal);
+        if (tab.Success && isAboutTab)
             return ofTab;
 
         // At the end of the text, the parser counts one line too many.

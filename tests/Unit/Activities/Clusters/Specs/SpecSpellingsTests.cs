@@ -133,6 +133,7 @@ public sealed class SpecSpellingsTests
     [InlineData("{\n  \"access\": {\"apiCidrs\": [\"a\"}\n}", "did not find expected ',' or ']'", 2)]
     [InlineData("name: demo\nzone: \"ch-dk-2\nworkers: {}", "double-quoted scalar", 2)]
     [InlineData("masters:\n\tcount: 1", "indented with a tab", 2)]
+    [InlineData("zone: a\nmasters:\n\tcount: 1\n  diskGib: 20", "indented with a tab", 3)]
     [InlineData("masters:\n  count: 1\n\tdiskGib: 20", "indented with a tab", 3)]
     [InlineData("zone: a\n\0workers: {count: 9}", "U+0000", 2)]
     [InlineData("? &a [*a]\n: b", "The alias '*a' must come after", 1)]
