@@ -84,7 +84,12 @@ internal static class OwnRunEndpoint
         var workflow = await UsersWorkflows.FindAsync(services, request.Workflow ?? "", token);
         var inputs = await ReadInputsAsync(workflow, name, request, context);
         await services.GetRequiredService<StartChecks>().CheckClustersAsync([name, .. OwnInputs.OtherClusters(workflow, name)], token);
-        return await services.GetRequiredService<RunPreviews>().ReadAsync(workflow.DefinitionId, new(inputs), token);
+        var plan = await services.GetRequiredService<RunPreviews>().ReadAsync(workflow.DefinitionId, new(inputs), token);
+
+        // A start also refuses a name in a step that the plan leaves out.
+        if (plan.Obstacles.Count == 0)
+            await new WrittenNames(workflow.Document).RequireAsync(name, services, token);
+        return plan;
     }
 
     private static async Task<Dictionary<string, object?>> ReadInputsAsync(
