@@ -17,6 +17,7 @@ internal static class EtcdUpgrade
 {
     private static readonly KubernetesVersion OldestBefore37 = new(3, 6, 11);
     private static readonly StepProperty<string> BackupProperty = new("BackupBeforeEtcd");
+    private static readonly TimeSpan OldestBackup = TimeSpan.FromHours(1);
 
     /// <summary>The scope has the stored spec.</summary>
     public static async Task<Progress> PrepareAsync(ClusterScope scope, ClusterSpec next)
@@ -37,6 +38,9 @@ internal static class EtcdUpgrade
         // A retry of the step takes a new backup.
         var volumes = await VolumeBackup.FinishAsync(scope, backup);
         scope.Context.Set(BackupProperty, volumes.IsDone ? "" : backup);
+        if (volumes.IsDone && await IsOldAsync(scope, backup))
+            return Progress.NotYet("The backup is over an hour old, so a new one is taken", TimeSpan.Zero);
+
         return volumes;
     }
 
@@ -64,6 +68,13 @@ internal static class EtcdUpgrade
             + $"but '{old.Name}' runs v{old.Status!.Version}. "
             + $"Apply {Pins.Etcd} first.";
         throw new ConfigurationException($"The spec of cluster '{scope.Cluster}'", "etcd.version", problem);
+    }
+
+    /// <summary>The run may have been paused, or its host down, while it waited for the snapshots of volumes.</summary>
+    private static async Task<bool> IsOldAsync(ClusterScope scope, string id)
+    {
+        var backups = await scope.Service<EtcdBackups>().ListAsync(scope.Cluster, scope.CancellationToken);
+        return backups.Any(backup => backup.Id == id && scope.Clock.GetUtcNow() - backup.TakenAt > OldestBackup);
     }
 
     private static bool IsTooOld(EtcdMember member) =>

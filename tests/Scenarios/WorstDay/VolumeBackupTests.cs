@@ -236,6 +236,26 @@ public sealed class VolumeBackupTests
         (await SnapshotsAsync(stage)).Count.ShouldBe(2);
     }
 
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData(0, 1)]
+    [InlineData(3, 2)]
+    public async Task The_backup_before_a_new_etcd_is_repeated_after_a_long_gap(int hours, int backups)
+    {
+        await using var stage = await WithDatabaseAsync();
+        var orders = 0;
+        stage.Network.InTransit = request =>
+        {
+            if (request.RequestUri!.AbsolutePath.Contains("create-snapshot") && ++orders == 1)
+                stage.Pass(TimeSpan.FromHours(hours));
+            return Task.CompletedTask;
+        };
+
+        await stage.BootstrapAsync(stage.Spec(more: $"{Fields}\netcd: {{version: v3.6.19}}"));
+
+        orders.ShouldBe(backups);
+    }
+
     [Fact]
     [Trait("Length", "long")]
     public async Task A_crash_does_not_hide_a_failed_command()
