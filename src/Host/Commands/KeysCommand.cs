@@ -1,3 +1,4 @@
+using Masterplan.Operations.Access;
 using Masterplan.Operations.Setup;
 using Masterplan.Server.Api;
 using static Masterplan.Host.Commands.AccessCommands;
@@ -32,14 +33,13 @@ internal static class KeysCommand
 
     private static async Task AddAsync(HostClient host, ParseResult parsed, CancellationToken token)
     {
-        var (workflow, clusters, isForPlans) = (parsed.GetValue(Workflow), parsed.Clusters(), parsed.GetValue(PlanOnly));
-        var role = RoleOf(parsed, isLimited: workflow is not null || clusters is not null || isForPlans);
-        var request = new KeyRequest(role, workflow)
+        var request = new KeyRequest(AccessRole.Viewer, parsed.GetValue(Workflow))
         {
-            Clusters = clusters,
-            PlanOnly = isForPlans,
+            Clusters = parsed.Clusters(),
+            PlanOnly = parsed.GetValue(PlanOnly),
             Days = parsed.GetResult(Days) is null ? null : parsed.GetValue(Days),
         };
+        request = request with { Role = RoleOf(parsed, request.IsLimited()) };
 
         var created = await host.PostAsync<NewKey>(Path("keys", parsed), request, token);
         Console.WriteLine(created.Key);

@@ -133,7 +133,9 @@ internal sealed record KeyRequest(
     public bool PlanOnly { get; init; }
 
     /// <summary>A key with a limit is meant to start something, or to plan it.</summary>
-    public AccessRole LeastRole() => Workflow is not null || Clusters is [_, ..] || PlanOnly ? AccessRole.Operator : AccessRole.Viewer;
+    public AccessRole LeastRole() => IsLimited() ? AccessRole.Operator : AccessRole.Viewer;
+
+    public bool IsLimited() => Workflow is not null || Clusters is [_, ..] || PlanOnly;
 }
 
 internal sealed record NewKey(string Key, string? Workflow);
