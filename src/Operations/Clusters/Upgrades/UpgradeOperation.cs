@@ -86,7 +86,7 @@ internal sealed class UpgradeOperation : Operation
         if (scope.Input.Text(Soak) is { Length: > 0 } soak)
             faults.AddRange(SoakRules.Check(known, record, version, soak));
         else if (scope.Input.Flag(Approval))
-            faults.Add(new(Approval.Path, "Only a soak waits for an approval. Name its time too, as in `--soak 2d`."));
+            faults.Add(new(Approval.Path, "Only a soak waits for an approval. Give a soak time too (in a command, --soak 2d)."));
 
         if (faults.Count == 0)
             faults.AddRange(EmulationFlags.Against(known.ReadSpec().Spec, KubernetesVersion.Parse(version)));
