@@ -53,6 +53,18 @@ public sealed class RepairDrill(Stage stage) : IDisposable
         return $"{notice["message"]}";
     }
 
+    /// <summary>The subject of the next problem that names the node. Other notifications are skipped.</summary>
+    public async Task<string> ProblemOfAsync(string node)
+    {
+        while (true)
+        {
+            var notice = JsonNode.Parse((await receiver.NextAsync()).Body)!;
+            var nodes = notice["nodes"]?.AsArray().GetValues<string>() ?? [];
+            if ($"{notice["kind"]}" == "problem" && nodes.Contains(node))
+                return $"{notice["subject"]}";
+        }
+    }
+
     /// <summary>A further check sends nothing, so a test message is the next one.</summary>
     public async Task ExpectNothingMoreAsync()
     {

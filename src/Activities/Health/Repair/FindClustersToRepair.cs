@@ -3,6 +3,7 @@ using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.ControlPlane.Etcd;
 using Masterplan.Activities.Health.Notifications;
 using Masterplan.Activities.Nodes.WireGuard;
+using Masterplan.Activities.Safeguards.Approvals;
 using Masterplan.Activities.Safeguards.Reservations;
 using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Activities.Workflows.Steps;
@@ -76,7 +77,8 @@ public sealed class FindClustersToRepair : DurableActivity
 
         await scope.CheckRecordsAsync();
         var runs = await scope.ActiveRunsAsync();
-        if (runs.Any(run => Explains(run, isApiSilent: areAllReady is null)))
+        var asking = await OpenApprovalsAsync(scope);
+        if (runs.Any(run => !asking.Contains(run.Id) && Explains(run, isApiSilent: areAllReady is null)))
             return Finding.Skipped(null);
         var holding = await scope.DisruptionLock.FindAsync(scope.Cluster, scope.CancellationToken);
         if (holding is not null && !runs.Any(run => DisruptionLock.IsOf(run.Id, holding.Owner)))
@@ -85,11 +87,11 @@ public sealed class FindClustersToRepair : DurableActivity
             return Finding.Skipped(null);
 
         var health = areAllReady is null ? null : await FailedNodes.ReadAsync(scope, known);
-        var paused = runs.FirstOrDefault(run => run.Does(Duties.RepairWorkers));
-        var finding = await JudgeAsync(scope, paused is null ? known.Current?.Run : null, health);
-        if (paused is not null && health is { Workers.Count: > 0 })
+        var stalled = runs.FirstOrDefault(run => run.Does(Duties.RepairWorkers));
+        var finding = await JudgeAsync(scope, stalled is null ? known.Current?.Run : null, health);
+        if (stalled is not null && health is { Workers.Count: > 0 })
         {
-            var waiting = new RepairNotices(scope.Plan).Paused(paused.Id, health.Workers);
+            var waiting = new RepairNotices(scope.Plan).Stalled(stalled.Id, asking[stalled.Id].FirstOrDefault(), health.Workers);
             finding = finding with { Problems = [.. finding.Problems, waiting] };
         }
 
@@ -102,6 +104,13 @@ public sealed class FindClustersToRepair : DurableActivity
         var unproven = busy.Select(node => node.Name).Concat(failed.Select(node => node.Name));
         var down = health?.Workers.Concat(health.Held).Select(node => node.Name) ?? [];
         return finding with { IsDue = isDue, IsMasterDue = isMasterDue, Unproven = [.. unproven], DownWorkers = [.. down] };
+    }
+
+    /// <summary>By run. A run may wait a day for a person, and notices no failure meanwhile.</summary>
+    private static async Task<ILookup<string, Approval>> OpenApprovalsAsync(ClusterScope scope)
+    {
+        var approvals = await scope.Service<ApprovalBook>().ListAsync(scope.Cluster, scope.CancellationToken);
+        return approvals.Where(approval => approval.Decision is null).ToLookup(approval => approval.Run, StringComparer.Ordinal);
     }
 
     private static Task<bool> MayStartAsync(ClusterScope scope, string workflow) =>

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Health.Notifications;
+using Masterplan.Activities.Safeguards.Approvals;
 
 namespace Masterplan.Activities.Health.Repair;
 
@@ -43,8 +44,15 @@ internal sealed class RepairNotices(ClusterPlan plan)
         };
     }
 
-    public Notice Paused(string run, IReadOnlyList<UnhealthyNode> workers)
+    /// <summary>A repair that is paused, or that waits for this approval.</summary>
+    public Notice Stalled(string run, Approval? approval, IReadOnlyList<UnhealthyNode> workers)
     {
+        if (approval is not null)
+        {
+            var advice = $"No worker is repaired until somebody decides: {approval.Subject}. {WaitForApproval.Advice(approval)}";
+            return Unrepaired("approval", $"A repair of cluster '{Cluster}' waits for an approval", workers, advice);
+        }
+
         var message = $"No worker is repaired until `masterplan runs resume {run}`.";
         var notice = Unrepaired("paused", $"A repair of cluster '{Cluster}' is paused", workers, message);
         return notice with { Remedies = [Remedy.Run(Remedy.Always, $"runs resume {run}")] };
