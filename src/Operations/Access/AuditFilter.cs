@@ -7,7 +7,14 @@ namespace Masterplan.Operations.Access;
 /// <param name="Until">The latest time.</param>
 internal sealed record AuditFilter(string? Cluster, string? Who, DateTimeOffset? Since, DateTimeOffset? Until)
 {
-    public bool Admits(AuditEntry entry) => !(entry.At < Since) && !(entry.At > Until) && (Who is null || IsBy(entry.Who, Who));
+    /// <summary>A reader who is no admin, and gets only the entries of their clusters.</summary>
+    public Caller? Operator { get; init; }
+
+    public bool Admits(AuditEntry entry) =>
+        IsReadable(entry) && !(entry.At < Since) && !(entry.At > Until) && (Who is null || IsBy(entry.Who, Who));
+
+    private bool IsReadable(AuditEntry entry) =>
+        Operator is null || (!string.IsNullOrEmpty(entry.Cluster) && Operator.RefusalOf(entry.Cluster) is null);
 
     private static bool IsBy(string recorded, string asked)
     {

@@ -48,7 +48,7 @@ internal sealed class AuditLog(IDbContextFactory<ClusterDatabase> databases, ISh
     /// <summary>The person and the time are only in a line's JSON, so this reads the lines until it has enough.</summary>
     public async Task<IReadOnlyList<AuditEntry>> SearchAsync(AuditFilter filter, int skip, int take, CancellationToken cancellationToken)
     {
-        if (filter is { Who: null, Since: null, Until: null })
+        if (filter is { Who: null, Since: null, Until: null, Operator: null })
             return await ReadAsync(filter.Cluster, skip, take, cancellationToken);
 
         await using var database = await databases.CreateDbContextAsync(cancellationToken);

@@ -8,6 +8,12 @@ internal static class SshAudit
     public static string Describe(string node, string command) =>
         command.Length == 0 ? $"Open a shell over SSH on {node}" : $"{OfCommand}{node}: {command}";
 
+    /// <summary>For readers who are no admins. A command may contain a password.</summary>
+    public static AuditEntry WithoutCommand(AuditEntry entry) =>
+        entry.Detail?.StartsWith(OfCommand, StringComparison.Ordinal) == true
+            ? entry with { Detail = entry.Detail.Split(": ", 2)[0] }
+            : entry;
+
     /// <summary>Null for every other entry.</summary>
     public static (string Node, string Command)? FindCommand(AuditEntry entry)
     {

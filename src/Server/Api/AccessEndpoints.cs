@@ -17,12 +17,14 @@ internal static class AccessEndpoints
         admins.MapUsers();
         api.MapOwnPassword();
         admins.MapKeys();
-        admins.MapGet("/audit", ReadAuditAsync).Answers<IReadOnlyList<AuditEntry>>("Who did what to which cluster, newest first.", 400);
+        api.MapGet("/audit", ReadAuditAsync).Demand(AccessRole.Operator)
+            .Answers<IReadOnlyList<AuditEntry>>("Who did what, newest first. Operators get the entries of their clusters.", 400);
         admins.MapGet("/audit/check", (HttpContext context, CancellationToken token) =>
             new BucketAudit(context.RequestServices, token).CheckAsync())
             .Answers<AuditCheck>("Whether a line of the audit log was changed or removed.");
     }
 
+    [ChecksClusters]
     private static async Task<IResult> ReadAuditAsync(
         HttpRequest request, NamedAudit log, [Description("Only the entries of this cluster.")] string? cluster,
         [Description("Only those of this user or API key.")] string? who,

@@ -10,7 +10,12 @@ internal sealed class NamedAudit(AuditLog log, WorkflowNames names, ShippedWorkf
     /// <summary>The page and the API take the same parameters.</summary>
     public AuditFilter FilterOf(HttpRequest request)
     {
-        return new(TextOf("cluster"), TextOf("who"), TimeOf("since"), TimeOf("until"));
+        var (user, cluster) = (request.HttpContext.User, TextOf("cluster"));
+        if (cluster is not null)
+            Caller.Require(cluster);
+
+        var limited = user.IsAtLeast(AccessRole.Admin) ? null : user.AsCaller();
+        return new(cluster, TextOf("who"), TimeOf("since"), TimeOf("until")) { Operator = limited };
 
         string? TextOf(string name) => request.Query[name].ToString().Trim() is { Length: > 0 } text ? text : null;
 
@@ -24,6 +29,8 @@ internal sealed class NamedAudit(AuditLog log, WorkflowNames names, ShippedWorkf
         var own = (await names.AllAsync(cancellationToken))
             .Where(workflow => !shipped.Has(workflow.Key) && workflow.Value.Name != workflow.Key)
             .ToDictionary(workflow => workflow.Key, workflow => workflow.Value.Name, StringComparer.Ordinal);
-        return [.. (await log.SearchAsync(filter, skip, take, cancellationToken)).Select(entry => entry.WithNames(own))];
+        var entries = await log.SearchAsync(filter, skip, take, cancellationToken);
+        var readable = filter.Operator is null ? entries : entries.Select(SshAudit.WithoutCommand);
+        return [.. readable.Select(entry => entry.WithNames(own))];
     }
 }

@@ -48,7 +48,7 @@ internal static class PageEndpoints
         }
 
         app.MapPost($"/runs/{{id}}/{Correct}", CorrectAsync).Audited(RunAction.Retry.Audited, RunAction.Retry.Role);
-        LivePage.MapPolled(app, "/audit", AccessRole.Admin, ReadAuditAsync);
+        LivePage.MapPolled(app.MapGroup("").WithMetadata(new ChecksClustersAttribute()), "/audit", AccessRole.Operator, ReadAuditAsync);
     }
 
     public static T Service<T>(this HttpContext context)
