@@ -10,18 +10,10 @@ internal static class RunDetailText
 {
     private const string Indent = "            ";
 
-    public static void Write(RunDetail detail)
+    public static void Write(RunDetail detail, bool listsSkipped)
     {
-        var run = detail.Run;
-        var workflow = run.Workflow ?? run.Definition;
-        var subject = run.Cluster is null ? workflow : $"{workflow} of '{string.Join("', '", run.Clusters ?? [run.Cluster])}'";
-        var cloud = CloudName.Suffix(run.Cloud);
-        Console.WriteLine(Printable.Line($"run {run.Id}: {subject}, {run.StatusText}, started {run.StartedAt:u}{cloud}"));
-        if (run.Delay is { } delay)
-            Console.WriteLine(Printable.Line(delay));
-        foreach (var step in detail.Steps)
-            Write(step.Node == run.Definition ? step with { Node = workflow } : step, [.. detail.Open]);
-
+        WriteOrigin(detail);
+        WriteSteps(detail, listsSkipped);
         foreach (var wait in detail.Queued)
             Console.WriteLine(wait);
 
@@ -29,6 +21,42 @@ internal static class RunDetailText
             Write(operation);
 
         Console.WriteLine(Plural.Of(detail.Changes.Count, "change"));
+        foreach (var change in detail.Changes)
+            Console.WriteLine(Printable.Line($"  {change}"));
+
+        WriteResult(detail);
+    }
+
+    private static void WriteOrigin(RunDetail detail)
+    {
+        var run = detail.Run;
+        var workflow = run.Workflow ?? run.Definition;
+        var subject = run.Cluster is null ? workflow : $"{workflow} of '{string.Join("', '", run.Clusters ?? [run.Cluster])}'";
+        var cloud = CloudName.Suffix(run.Cloud);
+        Console.WriteLine(Printable.Line($"run {run.Id}: {subject}, {run.StatusText}, started {run.StartedAt:u}{cloud}"));
+
+        var starter = run.StartedBy is null ? "" : $", started by {run.StartedBy}";
+        var reason = detail.Reason is null ? "" : $": {detail.Reason}";
+        Console.WriteLine(Printable.Line($"version {detail.Version} of the workflow{starter}{reason}"));
+        if (run.Delay is { } delay)
+            Console.WriteLine(Printable.Line(delay));
+    }
+
+    private static void WriteSteps(RunDetail detail, bool listsSkipped)
+    {
+        var run = detail.Run;
+        var listed = detail.Steps.Where(step => listsSkipped || !step.IsSkipped || step.Attempts.Count > 0).ToList();
+        foreach (var step in listed)
+            Write(step.Node == run.Definition ? step with { Node = run.Workflow ?? run.Definition } : step, [.. detail.Open]);
+
+        var folded = detail.Steps.Count - listed.Count;
+        if (folded > 0)
+            Console.WriteLine($"{Plural.Of(folded, "step")} had nothing to do; --verbose lists all steps");
+    }
+
+    private static void WriteResult(RunDetail detail)
+    {
+        var run = detail.Run;
         foreach (var (name, value) in detail.Outputs ?? new Dictionary<string, object?>())
             Console.WriteLine(Printable.Line($"output {name}: {RunDetail.Shortened($"{value}")}"));
         if (detail.Answer is { } answer)

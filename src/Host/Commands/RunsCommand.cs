@@ -19,6 +19,7 @@ internal static class RunsCommand
     private static readonly Option<string> Search = CommonOptions.Of<string>("--search", "TEXT",
         "Only runs with this text in their id, workflow, cluster, version, nodes or incidents.");
     private static readonly Option<bool> All = CommonOptions.Of<bool>("--all", null, "Also list scheduled runs that had nothing to do.");
+    private static readonly Option<bool> AllSteps = CommonOptions.Of<bool>("--verbose", null, "Also list steps that had nothing to do.");
     private static readonly Option<string> Cluster = CommonOptions.Of<string>("--cluster", "NAME", "Only runs of this cluster.");
     private static readonly Option<string> Status = CommonOptions.Of<string>("--status", "STATUS",
         "Only runs with this status: running, suspended, paused, succeeded, failed, cancelled or skipped.",
@@ -43,11 +44,13 @@ internal static class RunsCommand
     }
 
     private static Command Show() =>
-        new Command("show", "Show a run's steps with their attempts, and its open incidents.") { Id, CommonOptions.Server }
-            .Asking(async (host, parsed, token) =>
+        new Command("show", "Show who started a run, its steps with their attempts, its changes and its incidents.")
+        {
+            Id, AllSteps, CommonOptions.Server,
+        }.Asking(async (host, parsed, token) =>
         {
             var detail = await host.GetAsync<RunDetail>($"api/runs/{await ResolveAsync(host, parsed, token)}", token);
-            parsed.Print([detail], () => RunDetailText.Write(detail));
+            parsed.Print([detail], () => RunDetailText.Write(detail, listsSkipped: parsed.GetValue(AllSteps)));
         });
 
     private static Command Dismiss(RunAction action) =>

@@ -25,6 +25,12 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
     /// <summary>The outermost run that this one is part of. Null for a run of its own.</summary>
     public string? Root { get; init; }
 
+    /// <summary>The version of the run's workflow.</summary>
+    public int Version { get; init; }
+
+    /// <summary>Why the run was started, and what its start has asked to change. Null if that is not known.</summary>
+    public string? Reason { get; init; }
+
     /// <summary>What the workflow should have changed, and has not.</summary>
     public string? Missed { get; init; }
 
@@ -107,6 +113,7 @@ internal sealed record RunDetail(RunLine Run, IReadOnlyList<RunStep> Steps, IRea
             changes)
         {
             Root = tree.Instances[0].IsRoot ? null : tree.Instances[0].RootInstanceId,
+            Version = tree.Instances[0].Version,
             Blocked = tree.Blocked,
             IsCleaningUp = !line.IsOver && tree.Journal.Any(entry => entry.EventName == IAbandonedBodyHandler.EndingEvent),
             Missed = tree.Journal.FirstOrDefault(entry => entry.EventName == MissedResult)?.Message,

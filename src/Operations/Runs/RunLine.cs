@@ -61,7 +61,7 @@ internal sealed record RunLine(string Id, string Definition, string? Cluster, st
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? SkippedBecause { get; init; }
 
-    /// <summary>A user, a key, a trigger or a schedule. Only the list of runs knows it.</summary>
+    /// <summary>A user, a key, a trigger or a schedule. Only a list of runs and a run's details know it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? StartedBy { get; init; }
 

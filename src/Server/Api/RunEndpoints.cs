@@ -4,6 +4,7 @@ using Masterplan.Operations.Runs;
 using Masterplan.Operations.Setup;
 using Masterplan.Operations.Steering;
 using Masterplan.Runtime.Authoring;
+using Masterplan.Runtime.Runs;
 using Masterplan.Server.Elsa.Requests;
 
 namespace Masterplan.Server.Api;
@@ -14,7 +15,7 @@ internal static class RunEndpoints
     {
         api.MapGet("/runs", ListAsync).Answers<RunList>("Runs, newest first, in pages.", 400);
         api.MapGet("/runs/{id}", FindAsync)
-            .Answers<RunDetail>("A run: its steps with attempts, errors and the next retry; its incidents; what it changed.", 404);
+            .Answers<RunDetail>("A run: who started it and why; its steps with attempts and errors; its incidents; what it changed.", 404);
         api.MapGet("/runs/{id}/summary", (string id, RunSummaries summaries, CancellationToken token) => summaries.ReadAsync(id, token))
             .Answers<RunSummary>("How a run ended, or why it cannot continue by itself. If the run has a webhook, the answer waits some "
                 + "seconds for it.", 404);
@@ -41,12 +42,14 @@ internal static class RunEndpoints
         return Results.Ok(new RunList(lines, query.Number, query.Size, runs.TotalCount));
     }
 
-    private static async Task<RunDetail> FindAsync(string id, RunDetails details, HostSetup host,
-        RunClouds clouds, WorkflowNames names, CancellationToken cancellationToken)
+    private static async Task<RunDetail> FindAsync(string id, RunDetails details, IRunHistory history, RunOrigins origins,
+        HostSetup host, RunClouds clouds, WorkflowNames names, CancellationToken cancellationToken)
     {
-        var detail = await details.ReadAsync(id, cancellationToken);
-        var run = await clouds.CompleteAsync(detail.Run.At(host), cancellationToken);
-        return detail with { Run = await names.CompleteAsync(run, cancellationToken) };
+        var tree = await RunDetail.ReadTreeAsync(history, id, cancellationToken);
+        var detail = await details.OfAsync(tree, cancellationToken);
+        var origin = await origins.FindAsync(tree.Instances[0], cancellationToken);
+        var run = await clouds.CompleteAsync(detail.Run.At(host) with { StartedBy = origin.Who }, cancellationToken);
+        return detail with { Run = await names.CompleteAsync(run, cancellationToken), Reason = origin.Why };
     }
 
     private static async Task<IResult> ActAsync(RunAction action, string id, HttpContext context, RunSteering steering)
