@@ -77,7 +77,7 @@ public sealed class FindClustersToRepair : DurableActivity
 
         await scope.CheckRecordsAsync();
         var runs = await scope.ActiveRunsAsync();
-        var asking = await OpenApprovalsAsync(scope);
+        var asking = await AwaitedApprovalsAsync(scope, runs);
         if (runs.Any(run => !asking.Contains(run.Id) && Explains(run, isApiSilent: areAllReady is null)))
             return Finding.Skipped(null);
         var holding = await scope.DisruptionLock.FindAsync(scope.Cluster, scope.CancellationToken);
@@ -107,10 +107,12 @@ public sealed class FindClustersToRepair : DurableActivity
     }
 
     /// <summary>By run. A run may wait a day for a person, and notices no failure meanwhile.</summary>
-    private static async Task<ILookup<string, Approval>> OpenApprovalsAsync(ClusterScope scope)
+    private static async Task<ILookup<string, Approval>> AwaitedApprovalsAsync(ClusterScope scope, IEnumerable<ActiveRun> runs)
     {
         var approvals = await scope.Service<ApprovalBook>().ListAsync(scope.Cluster, scope.CancellationToken);
-        return approvals.Where(approval => approval.Decision is null).ToLookup(approval => approval.Run, StringComparer.Ordinal);
+        return approvals
+            .Where(approval => approval.Decision is null && runs.Any(run => run.Id == approval.Run && run.IsQuiet))
+            .ToLookup(approval => approval.Run, StringComparer.Ordinal);
     }
 
     private static Task<bool> MayStartAsync(ClusterScope scope, string workflow) =>
