@@ -18,6 +18,6 @@ var root = new RootCommand("Measures Masterplan on this machine.")
     SimulateBench.Create(), ApplicationsBench.Create(), CommandsBench.Create(), ProbeBench.Create(),
     RunbookBench.Create(), ApplyBench.Create(), MutantsBench.Create(), VolumesBench.Create(), SelftestBench.Create(),
     BackupYearBench.Create(), FetchBench.Create(), ArchiveBench.Create(), SweepBench.Create(), KeyRingBench.Create(),
-    EncryptionBench.Create(), FiguresBench.Create(),
+    EncryptionBench.Create(), BastionBench.Create(), RevisionsBench.Create(), FiguresBench.Create(),
 };
 return await root.Parse(args).InvokeAsync();

@@ -84,6 +84,10 @@ workerPools: []
 kubernetes:
   # Kubernetes version as v1.MINOR.PATCH, 1.36 to 1.38; existing clusters may have 1.35.
   version: v1.36.8
+  # When `apply` raises the version, only the control plane gets it for this time, as 2d. Empty upgrades all at once.
+  upgradeSoak: ""
+  # Whether such an upgrade is completed only when a person approves after the soak.
+  upgradeApproval: false
   # patch: a server installs new patch versions in the masters' maintenance window, and rolls back if health gets worse.
   # off: only `upgrade` and `patch` change the version.
   autoUpgrade: off
@@ -189,7 +193,7 @@ operatingSystem:
 # Who may reach the nodes and the API server.
 access:
   # Networks from which SSH to the nodes is allowed. The default suits only the simulated cloud; on Exoscale, write your
-  # own address here.
+  # own address here, or name a bastion.
   operatorCidrs:
     - 127.0.0.0/8
   # Networks from which the API server can be reached. Exoscale's elastic IP needs a port that is open to all, so a
@@ -216,6 +220,18 @@ access:
     usernameClaim: email
     # The claim with a person's groups. Kubernetes knows them as oidc:GROUP.
     groupsClaim: groups
+  # A jump host, through which Masterplan reaches SSH and the API of the nodes.
+  bastion:
+    # The jump host's IPv4 address. The nodes admit SSH and API requests from it. Empty: Masterplan connects directly.
+    address: ""
+    # The port of its sshd.
+    port: 22
+    # The account there. It needs no shell, only TCP forwarding.
+    user: ""
+    # Its public host key, as in ssh-ed25519 AAAA…. A line of ssh-keyscan will do.
+    hostKey: ""
+    # A reference to the secret with the account's private key, as in ${secret:bastion}.
+    privateKey: ""
 
 # The add-ons to install.
 addOns:
@@ -293,12 +309,12 @@ maintenance:
   # How many surge nodes each pool gets while an upgrade or a replacement drains its workers, 0 to 100.
   maxSurge: 0
   # Whether a drain first adds a replica to a Deployment that would otherwise have downtime, or whose budget allows no
-  # eviction. Clusters of earlier releases have it switched off.
+  # eviction.
   extraReplicas: true
   # How many minutes a run waits for a surge pod, or for a moved pod that cannot start, 1 to 45.
   extraReplicaMinutes: 5
 
-# When workers that stay NotReady are repaired. Clusters of earlier releases have it switched off.
+# When workers that stay NotReady are repaired.
 repair:
   # Repair workers that stay NotReady: restart the kubelet, then reboot, then replace the machine with its disk.
   enabled: true
@@ -330,7 +346,7 @@ health:
 # Workflows that the server starts for this cluster, by schedule or on a finding.
 triggers: []
 
-# Workflows that run before and after a node's turn in every rolling change.
+# Workflows that run when a node has joined, and before and after its turn in a rolling change or its teardown.
 hooks: []
 
 # How often both etcd clusters are backed up, and where to.

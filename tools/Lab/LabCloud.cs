@@ -32,6 +32,7 @@ public sealed class LabCloud : IAsyncDisposable
     private readonly LinuxMachines machines;
     private readonly Mirror mirror;
     private readonly RunningRehearsal api;
+    private readonly HashSet<string> _templates = [];
 
     private LabCloud(BaseImage image, bool isReal, LinuxMachines machines, Mirror mirror, RunningRehearsal api, string folder) =>
         (Image, this.isReal, this.machines, this.mirror, this.api, this.folder) = (image, isReal, machines, mirror, api, folder);
@@ -124,7 +125,7 @@ public sealed class LabCloud : IAsyncDisposable
         using var client = OpenApi();
         var plan = new ClusterPlan(here);
         // A spec can tell the checksum of one image only, and upstream's checksums are out of reach.
-        foreach (var (name, url) in plan.Templates.Where(template => template.Url != plan.ImageUrl))
+        foreach (var (name, url) in plan.Templates.Where(template => template.Url != plan.ImageUrl && _templates.Add(template.Name)))
         {
             var operation = await client.Templates.RegisterAsync(new(name, url, here.OperatingSystem.ImageMd5)
             {
@@ -137,6 +138,18 @@ public sealed class LabCloud : IAsyncDisposable
         }
 
         return path;
+    }
+
+    /// <summary>Also stores the key of its account for the cluster.</summary>
+    internal async Task<LabBastion> StartBastionAsync(string cluster)
+    {
+        var bastion = new LabBastion(Image, folder);
+        await bastion.StartAsync();
+        var key = Path.Combine(folder, "bastion.key");
+        await File.WriteAllTextAsync(key, bastion.Login.PrivateKey);
+        const string Store = "\"$0\" secrets set \"$1\" \"$2\" < \"$3\"";
+        await Tool.OutputAsync("sh", Environment, "-c", Store, Program, cluster, LabBastion.Secret, key);
+        return bastion;
     }
 
     internal LinuxNode Node(string name) => machines.Node(name);

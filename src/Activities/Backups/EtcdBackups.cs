@@ -79,8 +79,8 @@ internal sealed class EtcdBackups(IDbContextFactory<ClusterDatabase> databases, 
 
         var id = BackupIds.Of(now, run, isInterim);
 
-        // A recovery takes two backups, in a fast rehearsal within one second.
-        if (isBeforeRestore && await database.Backups.AnyAsync(row => row.Cluster == cluster && row.Id == id, cancellationToken))
+        // A recovery and an upgrade of etcd take two backups, in a fast rehearsal within one second.
+        if (!isInterim && await database.Backups.AnyAsync(row => row.Cluster == cluster && row.Id == id, cancellationToken))
             id += "b";
 
         database.Backups.Add(new()

@@ -1,7 +1,9 @@
+using System.Collections.Concurrent;
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Workflows.Scopes;
+using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale;
 using Masterplan.Exoscale.Operations;
 
@@ -10,10 +12,17 @@ namespace Masterplan.Activities.Backups;
 /// <summary>Deletes the snapshots of expired backups, and releases the volumes that only they have kept.</summary>
 internal sealed class ExpiredSnapshots(ClusterScope scope, List<BoundClaim> claims)
 {
+    private readonly HashSet<Guid> _ordered = [];
+
     private CancellationToken Token => scope.CancellationToken;
 
-    /// <summary>Returns whether snapshots or retained volumes are left.</summary>
-    public async Task<bool> PruneAsync(KubernetesApi api)
+    /// <summary>Whether snapshots or retained volumes are left.</summary>
+    public bool AreAnyLeft { get; private set; } = true;
+
+    /// <summary>Done once the snapshots' room in the quota is free.</summary>
+    public Task<Progress> PruneAsync(KubernetesApi api) => CloudActivity.ConvergeAsync(scope, () => NextAsync(api));
+
+    private async Task<Progress> NextAsync(KubernetesApi api)
     {
         var volumes = await api.ItemsAsync(BoundClaim.Volumes, Token);
         var backups = await scope.Service<EtcdBackups>().ListAsync(scope.Cluster, Token);
@@ -30,14 +39,17 @@ internal sealed class ExpiredSnapshots(ClusterScope scope, List<BoundClaim> clai
         var surplus = own.GroupBy(snapshot => snapshot.Volume)
             .SelectMany(set => pruning.Surplus([.. set], others[set.Key].Count(), covered.Contains(set.Key)))
             .ToList();
-        await SnapshotSet.EachAsync(surplus, DeleteAsync);
+        var deletions = await DeleteAsync(surplus);
+        if (!deletions.IsDone)
+            return deletions;
 
         var needed = own.Except(surplus).Select(snapshot => (Guid?)snapshot.Volume).Union(covered).ToHashSet();
         var retained = volumes.Where(VolumeRetention.IsMarked).ToLookup(IsNeeded);
         foreach (var volume in retained[false])
             await VolumeRetention.EndAsync(scope, api, volume);
 
-        return needed.Count > 0 || retained.Contains(true);
+        AreAnyLeft = needed.Count > 0 || retained.Contains(true);
+        return Progress.Done;
 
         bool IsNeeded(JsonObject volume) =>
             BoundClaim.CloudIdOf(volume) is var id && (needed.Contains(id) || others.Contains(id));
@@ -54,20 +66,25 @@ internal sealed class ExpiredSnapshots(ClusterScope scope, List<BoundClaim> clai
         return named.Union(backups.SelectMany(one => volumes.SelectMany(one.SnapshotsOf)));
     }
 
-    /// <summary>Returns once the snapshot's room in the quota is free.</summary>
-    private async Task DeleteAsync(BackupSnapshot snapshot)
+    private async Task<Progress> DeleteAsync(List<BackupSnapshot> surplus)
     {
-        var id = snapshot.InCloud.Id;
-        var change = Change.Of(Verbs.Delete, Subjects.Snapshot, snapshot.InCloud.Name);
-        var waiter = new OperationWaiter(scope.Cloud.Operations, scope.Clock, scope.Tempo.Speed);
-        try
+        var orders = new ConcurrentQueue<CloudOrder>();
+        await SnapshotSet.EachAsync(surplus.ExceptBy(_ordered, snapshot => snapshot.InCloud.Id), async snapshot =>
         {
-            var deletion = await scope.ChangeAsync([change], () => scope.Cloud.BlockStorage.DeleteSnapshotAsync(id, Token));
-            await waiter.WaitAsync(deletion, change.What, atMost: null, Token);
-        }
-        catch (ExoscaleException gone) when (gone.Kind == ExoscaleErrorKind.NotFound)
-        {
-            // Another backup was faster.
-        }
+            var id = snapshot.InCloud.Id;
+            var change = Change.Of(Verbs.Delete, Subjects.Snapshot, snapshot.InCloud.Name);
+            try
+            {
+                var deletion = await scope.ChangeAsync([change], () => scope.Cloud.BlockStorage.DeleteSnapshotAsync(id, Token));
+                orders.Enqueue(new(deletion, change.What));
+            }
+            catch (ExoscaleException gone) when (gone.Kind == ExoscaleErrorKind.NotFound)
+            {
+                // Another backup was faster.
+            }
+        });
+
+        _ordered.UnionWith(surplus.Select(snapshot => snapshot.InCloud.Id));
+        return CloudOrders.Of([.. orders]);
     }
 }

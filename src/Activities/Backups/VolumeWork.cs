@@ -27,7 +27,7 @@ internal sealed class VolumeWork(ClusterScope scope, string backup, SnapshotStat
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(late.Token, scope.CancellationToken);
 
             // Only the first reading of the claims warns of those that get no snapshot.
-            var limited = new ClusterScope(scope.Context, scope.Plan, limit.Token) { Warnings = state.HasBegun ? [] : null };
+            var limited = new ClusterScope(scope.Context, scope.Plan, limit.Token) { Warnings = state.Seen is null ? null : [] };
             Fault = await VolumeBackup.TryAsync(scope, async () => progress = await RetryAsync(limited));
         }
         else
@@ -71,17 +71,24 @@ internal sealed class VolumeWork(ClusterScope scope, string backup, SnapshotStat
         var api = await limited.AnyApiServerAsync();
         var claims = await VolumeBackup.RetainAsync(limited, api);
         var expired = new ExpiredSnapshots(limited, claims);
+        state.Seen ??= claims.ConvertAll(claim => new SavedVolume($"{claim}"));
+
+        // If old snapshots make no room, the new ones may still fit.
+        var pruning = Progress.Done;
         if (claims.Count > 0 && !state.HasBegun)
-            await VolumeBackup.TryAsync(scope, () => expired.PruneAsync(api));
+            await VolumeBackup.TryAsync(scope, async () => pruning = await expired.PruneAsync(api));
+        if (!pruning.IsDone)
+            return pruning;
 
         state.HasBegun = true;
-        state.Seen ??= claims.ConvertAll(claim => new SavedVolume($"{claim}"));
         var taking = claims.Count > 0 ? await snapshots.TakeAsync(api, claims) : Progress.Done;
         if (!taking.IsDone)
             return taking;
 
-        if (await VolumeBackup.TryAsync(scope, async () => IsInUse = await expired.PruneAsync(api)) is { } unpruned)
+        if (await VolumeBackup.TryAsync(scope, async () => pruning = await expired.PruneAsync(api)) is { } unpruned)
             scope.Warn($"Old snapshots stay until the next backup. {unpruned}");
-        return Progress.Done;
+
+        IsInUse = expired.AreAnyLeft;
+        return pruning;
     }
 }

@@ -55,7 +55,7 @@ internal static class AddressRanges
 
     private static IEnumerable<Range> Clients(ClusterSpec spec) =>
     [
-        .. spec.Access.OperatorCidrs.Select(cidr => new Range("access.operatorCidrs", "a network of clients", IPNetwork.Parse(cidr))),
+        .. spec.Access.SshNetworks().Select(cidr => new Range("access.operatorCidrs", "a network of clients", IPNetwork.Parse(cidr))),
         .. spec.Access.ApiCidrs.Select(cidr => new Range("access.apiCidrs", "a network of clients", IPNetwork.Parse(cidr))),
         .. spec.Access.IngressCidrs.Select(cidr => new Range("access.ingressCidrs", "a network of clients", IPNetwork.Parse(cidr))),
     ];

@@ -25,6 +25,36 @@ internal static class CloudOrders
         return scope.Wait(() => Of([new(operation, change.What)]));
     }
 
+    /// <summary>For a change that the resource does not show. The step keeps the operation, and orders again only if that fails.</summary>
+    internal static async Task<Progress> OnceAsync(ClusterScope scope, Guid resource, Change change, Func<Task<Operation>> begin)
+    {
+        var stored = new StepProperty<string>($"Operation {change.Data.Verb} {resource}");
+        var operation = await scope.ObserveAsync(() => FindAsync(scope, scope.Context.Get(stored)))
+            ?? await scope.ChangeAsync([change], begin);
+        return scope.Wait(() =>
+        {
+            scope.Context.Set(stored, "");
+            if (!operation.IsPending)
+                operation.EnsureSuccess(change.What);
+
+            scope.Context.Set(stored, $"{operation.Id}");
+            return operation.IsPending ? Wait(change.What) : Progress.Done;
+        });
+    }
+
+    /// <summary>Null also if the cloud has forgotten the operation.</summary>
+    private static async Task<Operation?> FindAsync(ClusterScope scope, string? id)
+    {
+        try
+        {
+            return string.IsNullOrEmpty(id) ? null : await scope.Cloud.Operations.GetAsync(Guid.Parse(id), scope.CancellationToken);
+        }
+        catch (ExoscaleException exception) when (exception.Kind == ExoscaleErrorKind.NotFound)
+        {
+            return null;
+        }
+    }
+
     internal static Task<Progress> CreateAsync(
         ClusterScope scope, string name, Change change, Func<Task<Operation>> begin) =>
         CreateAsync(scope, change.Data.Kind, name, change, begin);
@@ -73,6 +103,6 @@ internal static class CloudOrders
     /// <summary>For a state of a resource that ends by itself.</summary>
     public static Progress Wait(string what) => Progress.NotYet(new Cause.CloudRefuses(), what, OperationPolling.Delay(TimeSpan.Zero));
 
-    private static Progress Of(List<CloudOrder> orders) =>
+    public static Progress Of(List<CloudOrder> orders) =>
         orders.Count == 0 ? Progress.Done : Wait(orders[0].What) with { Orders = orders };
 }

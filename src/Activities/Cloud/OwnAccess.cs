@@ -22,7 +22,7 @@ internal static class OwnAccess
             ? [("access.operatorCidrs", SshPort), ("access.apiCidrs", scope.Plan.Spec.Kubernetes.ApiPort)]
             : [("access.operatorCidrs", SshPort)];
         var narrowed = ways.Where(way => Networks(surplus, way.Port).Any()).ToList();
-        if (narrowed.Count == 0 || await AddressAsync(scope) is not { } own)
+        if (narrowed.Count == 0 || await AddressAsync(scope, planned.Role) is not { } own)
             return;
         var faults = new List<ConfigurationFault>();
         foreach (var (field, port) in narrowed)
@@ -46,11 +46,14 @@ internal static class OwnAccess
         networks.Any(network => IPNetwork.TryParse(network, out var parsed) && parsed.Contains(address));
 
     /// <summary>Null if no machine has ever answered. While none answers now, the old rules stay and the step is repeated.</summary>
-    private static async Task<IPAddress?> AddressAsync(ClusterScope scope)
+    private static async Task<IPAddress?> AddressAsync(ClusterScope scope, NodeRole role)
     {
+        // While the route changes, the nodes of the other role may still have the old one.
+        var isRouteShared = Enum.GetValues<NodeRole>().DistinctBy(one => scope.Secrets.FindBastion(scope.Cluster, one)).Count() == 1;
+        var witnesses = scope.Plan.AllNodes.Where(node => node.HasPublicAddress && (isRouteShared || node.Role == role));
         var known = (await scope.NodesAsync()).Where(row => row.HostKey is not null).Select(row => row.Name).ToHashSet();
         NodeException? silence = null;
-        foreach (var planned in scope.Plan.AllNodes.Where(node => node.HasPublicAddress && known.Contains(node.Name)))
+        foreach (var planned in witnesses.Where(node => known.Contains(node.Name)))
         {
             try
             {

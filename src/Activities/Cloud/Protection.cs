@@ -46,21 +46,19 @@ internal static class Protection
             await SetAsync(scope, instance.Name, instance.Id, isProtected: false);
     }
 
-    private static Task SetAsync(ClusterScope scope, string name, Guid instance, bool isProtected)
+    /// <summary>Throws <see cref="NotYetException"/> until the cloud's operation has ended.</summary>
+    private static async Task SetAsync(ClusterScope scope, string name, Guid instance, bool isProtected)
     {
-        var (cloud, token) = (scope.Cloud, scope.CancellationToken);
+        var (instances, token) = (scope.Cloud.Instances, scope.CancellationToken);
         var change = isProtected
             ? Change.Of(Verbs.Protect, Subjects.Instance, name)
             : Change.Of(Verbs.Remove, Subjects.Protection, name);
-        return scope.ChangeAsync([change], async () =>
-        {
-            var operation = isProtected
-                ? await cloud.Instances.AddProtectionAsync(instance, token)
-                : await cloud.Instances.RemoveProtectionAsync(instance, token);
-            await new OperationWaiter(cloud.Operations, scope.Clock, scope.Tempo.Speed).WaitAsync(
-                operation, change.What, atMost: null, token);
-            await Databases(scope).ChangeDocumentAsync<Guid[]>(DocumentOf(scope), Record, token);
-        });
+        var progress = await CloudOrders.OnceAsync(scope, instance, change, () =>
+            isProtected ? instances.AddProtectionAsync(instance, token) : instances.RemoveProtectionAsync(instance, token));
+        if (!progress.IsDone)
+            throw NotYetException.Of(progress);
+
+        await Databases(scope).ChangeDocumentAsync<Guid[]>(DocumentOf(scope), Record, token);
 
         Guid[] Record(Guid[]? recorded)
         {

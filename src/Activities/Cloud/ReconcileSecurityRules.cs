@@ -42,7 +42,13 @@ public sealed class ReconcileSecurityRules : CloudActivity, IPreviewed
                 return adding;
         }
 
-        await OwnAccess.DemandAsync(scope, planned, surplus);
+        var route = new RouteChange(scope, planned.Role);
+        if (route.IsDue)
+            await route.SwitchAsync();
+
+        // A plan cannot see from which address a new route arrives.
+        var demand = () => OwnAccess.DemandAsync(scope, planned, surplus);
+        await (route.IsDue ? scope.WaitAsync(demand) : demand());
 
         // Clients depend on the elastic IP until it is released, and it depends on the open port.
         if (await scope.HoldsUnplannedApiAddressAsync())

@@ -71,10 +71,15 @@ internal static class ClusterServices
         .AddSingleton<IPrerequisites, Safeguards.Prerequisites.Prerequisites>()
         .AddSingleton<IWaitDiagnosis, WaitDiagnosis>()
         .AddSingleton<HostKeys>()
+        .AddSingleton<SshBastions>()
+        .AddSingleton<SpecHistory>()
         .AddSingleton(_ => new CertificateFactory(Surroundings.Current.Clock))
         .AddSingleton<ClusterSecrets>()
         .AddSingleton<CertificateInventory>()
-        .AddSingleton<IKubernetesClients, KubernetesClients>();
+        .AddSingleton<IApiRoutes>(provider => provider.GetRequiredService<KubernetesClients>())
+        .AddSingleton<IKubernetesClients>(provider => provider.GetRequiredService<KubernetesClients>())
+        .AddSingleton(provider => new KubernetesClients(
+            provider.GetRequiredService<ClusterSecrets>(), provider.GetService<Tempo>(), address => BastionsFor(provider, address)));
 
     public static IServiceCollection AddCloud(this IServiceCollection services, Func<IServiceProvider, CloudEndpoint> endpoint,
         Func<IServiceProvider, DelegatingHandler>? guard = null) => services
@@ -88,6 +93,7 @@ internal static class ClusterServices
 
     public static IServiceCollection AddNodes(this IServiceCollection services, HttpMessageHandler mirrors) => services
         .AddSingleton<INodeConnector, SshConnector>()
+        .AddSingleton<IBastions>(provider => provider.GetRequiredService<SshBastions>())
         .AddSingleton<IArtifactSource>(new UpstreamArtifacts(AnswerDeadline.Client("The download server", mirrors)));
 
     private static IDbContextFactory<ClusterDatabase> Databases(IServiceProvider provider) =>
@@ -99,6 +105,11 @@ internal static class ClusterServices
         copies.Records.Host = provider.GetService<IHostRecords>();
         return copies;
     }
+
+    /// <summary>A process without a cloud has no connector. It must not take the bastion of a rehearsal for a real one.</summary>
+    private static IBastions? BastionsFor(IServiceProvider provider, string address) =>
+        provider.GetService<IBastions>()
+        ?? (address.StartsWith("127.", StringComparison.Ordinal) ? null : provider.GetRequiredService<SshBastions>());
 
     private static TimeProvider Clock(IServiceProvider provider) => provider.GetRequiredService<TimeProvider>();
 

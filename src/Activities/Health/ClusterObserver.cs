@@ -34,6 +34,23 @@ internal sealed partial class ClusterObserver(ClusterScope scope)
         if (parts.HasFlag(SnapshotParts.Records))
             snapshot = await WithRecordsAsync(snapshot);
 
+        try
+        {
+            var read = await ReadAsync(parts, snapshot);
+            if (read.Nodes.Value is null || read.Machines.Keys.Any(read.IsUnanswered))
+                await scope.CheckBastionAsync();
+
+            return read;
+        }
+        catch (RouteException fault) when (!scope.IsOfClusterStep)
+        {
+            // A step of this cluster waits for the route. Everybody else gets a finding.
+            return snapshot with { RouteFault = fault.Message, Nodes = new(null, fault.Message) };
+        }
+    }
+
+    private async Task<ClusterSnapshot> ReadAsync(SnapshotParts parts, ClusterSnapshot snapshot)
+    {
         var listing = parts.HasFlag(SnapshotParts.Cloud) ? WithInstancesAsync(snapshot) : Task.FromResult(snapshot);
         if (parts.HasFlag(SnapshotParts.Nodes))
             snapshot = await WithNodesAsync(snapshot);
@@ -101,6 +118,7 @@ internal sealed partial class ClusterObserver(ClusterScope scope)
         {
             Plan = plan,
             At = now,
+            RouteFault = null,
             Parts = earlier.Parts | parts,
             Held = await scope.HeldAsync(),
             Built = [.. nodes.IntersectBy(configured, node => node.Name)],

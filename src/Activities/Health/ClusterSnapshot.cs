@@ -22,6 +22,9 @@ internal sealed record ClusterSnapshot(ClusterPlan Plan, DateTimeOffset At)
     /// <summary>The parts that were asked for. Each of them may still be unknown.</summary>
     public SnapshotParts Parts { get; init; }
 
+    /// <summary>Why the bastion does not work. Nothing behind it was read.</summary>
+    public string? RouteFault { get; init; }
+
     public IReadOnlyList<LedgerEntry> Held { get; init; } = [];
 
     /// <summary>The configured nodes. The snapshot of a gate has only those that it tests.</summary>

@@ -36,12 +36,26 @@ internal static class Conditions
 
     public static IReadOnlyList<Condition> Of(ClusterSnapshot snapshot)
     {
+        if (snapshot.RouteFault is { } fault)
+            return [OfBastion(fault)];
+
         var conditions = Rules
             .Where(rule => snapshot.Parts.HasFlag(rule.Needs))
             .SelectMany(rule => rule.Judge(snapshot))
             .ToList();
         var causes = conditions.FindAll(condition => condition is { IsFalse: true, HarmsHealth: true });
         return OnePerSlowNode(conditions.ConvertAll(condition => Explain(condition, causes, snapshot)), snapshot);
+    }
+
+    private static Condition OfBastion(string fault)
+    {
+        var bastion = new Condition("bastion", "bastion").Unknown($"{fault} So the cluster's health is unknown.");
+        return bastion.Advise("Repair the bastion, or apply a spec with another one.") with
+        {
+            Title = "The bastion does not work",
+            Kind = ConditionKind.Component,
+            IsGrave = true,
+        };
     }
 
     private static List<Condition> OnePerSlowNode(List<Condition> conditions, ClusterSnapshot snapshot)

@@ -13,31 +13,41 @@ using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Kubernetes;
 
-internal sealed class KubernetesClients(ClusterSecrets secrets, Tempo? tempo = null) : IKubernetesClients, IDisposable
+internal sealed class KubernetesClients(ClusterSecrets secrets, Tempo? tempo, Func<string, IBastions?> bastionsFor)
+    : IKubernetesClients, IApiRoutes, IDisposable
 {
     private readonly ConcurrentDictionary<string, Lazy<KubernetesApi>> _clients = new(StringComparer.Ordinal);
 
-    public KubernetesApi At(string cluster, string address, int port)
+    public KubernetesApi At(string cluster, string address, int port) =>
+        Through(secrets.FindBastion(cluster, NodeRole.Master), cluster, address, port);
+
+    public async Task<string?> FaultAsync(Bastion? bastion, string cluster, string address, int port, CancellationToken token)
+    {
+        var readiness = await Through(bastion, cluster, address, port).ReadinessAsync(token);
+        return readiness.IsReady ? null : $"{readiness.Error}";
+    }
+
+    private KubernetesApi Through(Bastion? bastion, string cluster, string address, int port)
     {
         if (!secrets.Certificates(cluster, CertificateHolders.People).TryGetValue(CertificateProfiles.SuperAdmin, out var certificate))
             throw new KubernetesException(
                 $"No certificate for the API servers of cluster '{cluster}' was issued yet. Run `masterplan bootstrap {cluster}`.",
                 isTransient: false);
         var authority = secrets.Trusted(cluster);
-        var key =
-            $"{cluster} {address}:{port} {authority.GetHashCode(StringComparison.Ordinal)} {certificate.Certificate.GetHashCode(
-                StringComparison.Ordinal)}";
-        return _clients.GetOrAdd(key, _ => new(() => Create($"https://{address}:{port}", authority, certificate))).Value;
+        var key = $"{cluster} {address}:{port} {HashCode.Combine(authority, certificate.Certificate, bastion)}";
+        return _clients.GetOrAdd(key, _ => new(() => Create(address, port, authority, certificate, bastion))).Value;
     }
 
     public void Dispose()
     {
         foreach (var client in _clients.Values.Where(client => client.IsValueCreated))
             client.Value.Dispose();
+        _clients.Clear();
     }
 
-    private KubernetesApi Create(string server, string authority, IssuedCertificate certificate)
+    private KubernetesApi Create(string address, int port, string authority, IssuedCertificate certificate, Bastion? bastion)
     {
+        var server = $"https://{address}:{port}";
         var trusted = CertificateTrust.Read(authority);
         var handler = new SocketsHttpHandler
         {
@@ -54,7 +64,9 @@ internal sealed class KubernetesClients(ClusterSecrets secrets, Tempo? tempo = n
                 RemoteCertificateValidationCallback = (_, presented, _, errors) => Trusts(trusted, presented, errors),
             },
         };
-        var sockets = Surroundings.Current.Transport(handler);
+        var sockets = bastion is not null && bastionsFor(address) is { } bastions
+            ? BastionRoute.Of(handler, bastion, bastions)
+            : Surroundings.Current.Transport(handler);
         var connection = new EmptyNameGuard(new BusyServerRetry(sockets, Surroundings.Current.Clock, tempo ?? new()));
         return new(server, ClientOf(connection))
         {

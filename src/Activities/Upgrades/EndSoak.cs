@@ -49,7 +49,7 @@ public sealed class EndSoak : ClusterActivity, IUnplanned
 
     private static async Task<Progress> ObstacleAsync(ClusterScope scope, Request request)
     {
-        if (!scope.Service<IClusterRuns>().IsAttended(scope.Run))
+        if (!await scope.Service<IClusterRuns>().IsAttendedAsync(scope.Run, scope.CancellationToken))
             return Progress.UntilCommand(
                 "The soak is over. "
                 + "`masterplan serve` completes the upgrade, and so does the command that started it");

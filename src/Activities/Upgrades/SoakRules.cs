@@ -1,4 +1,5 @@
 using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Upgrades;
@@ -7,8 +8,8 @@ internal static class SoakRules
 {
     public static IEnumerable<ConfigurationFault> Check(ClusterRow cluster, UpgradeRecord? record, string version, string duration)
     {
-        if (SoakTime.Parse(duration) is null)
-            yield return new("soak", $"'{duration}' is not a time from 1s to {SoakTime.Longest.Days}d; write it as 2d, 36h or 1h30m.");
+        foreach (var fault in SoakTime.Faults("soak", duration))
+            yield return fault;
         if (version == cluster.Version)
             yield return new("soak", $"The cluster has {version} already, so there is nothing to soak.");
         if (record is { Phase: UpgradePhase.Upgrading or UpgradePhase.RollingBack } && record.From == cluster.Version)

@@ -119,6 +119,7 @@ internal static class RootCommandFactory
         KubeconfigCommand.Create(),
         KubeconfigCommand.SshKey(),
         RunCommand.Create(),
+        StagedUpgradeCommand.Create(),
         RunsCommand.Create(),
         SchedulesCommand.Create(),
         ApprovalsCommand.Create(),

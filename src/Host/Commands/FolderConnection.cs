@@ -108,7 +108,8 @@ internal sealed class FolderConnection(
                 return;
             waited.Add(left.Id);
             // A soak lasts for days, and needs no host meanwhile.
-            if (_own.Services.GetRequiredService<ActiveRuns>().IsSoaking(left))
+            var active = _own.Services.GetRequiredService<ActiveRuns>();
+            if (active.IsSoaking(left) || (await active.SoakingAppliesAsync(null, cancellationToken)).Exists(run => run.Id == left.Id))
                 continue;
             if (RunLine.StatusOf(left,
                 (await instances.IncidentsAsync(left.Id, cancellationToken: cancellationToken)).Count) == RunLine.Suspended)

@@ -14,9 +14,11 @@ internal static class OpenSsh
         var hostKeys = login.Hops.SelectMany(hop => hop.HostKeys.Select(hostKey => $"{hop.Node} {hostKey}\n"));
         await using var key = Unnamed(login.PrivateKey!.TrimEnd() + "\n");
         await using var known = Unnamed(string.Concat(hostKeys));
-        await using var configuration = Unnamed(Configuration(login.Hops, PathOf(key), PathOf(known)));
+        await using var bastionKey = Unnamed(login.Hops[0].PrivateKey ?? "");
+        var hosts = login.Hops.Select(hop => HostOf(hop, PathOf(hop.PrivateKey is null ? key : bastionKey)));
+        await using var configuration = Unnamed(Configuration(string.Concat(hosts), PathOf(known)));
 
-        string[] jump = login.Hops is [var master, _] ? ["-J", master.Node] : [];
+        string[] jump = login.Hops.Count > 1 ? ["-J", string.Join(',', login.Hops.SkipLast(1).Select(hop => hop.Node))] : [];
         string[] words = command.Length > 0 ? [command] : [];
         try
         {
@@ -31,25 +33,28 @@ internal static class OpenSsh
         }
     }
 
-    private static string Configuration(IEnumerable<SshHop> hops, string key, string known)
-    {
-        var hosts = string.Concat(hops.Select(hop =>
-            $"Host {Word(hop.Node)}\n  HostName {Word(hop.Address)}\n  HostKeyAlias {Word(hop.Node)}\n"));
-        return $"""
-            User core
-            IdentityFile "{key}"
-            IdentitiesOnly yes
-            BatchMode yes
-            UserKnownHostsFile "{known}"
-            GlobalKnownHostsFile /dev/null
-            StrictHostKeyChecking yes
-            CheckHostIP no
-            UpdateHostKeys no
-            ConnectTimeout 30
-            ServerAliveInterval 15
-            {hosts}
-            """;
-    }
+    private static string HostOf(SshHop hop, string key) => $"""
+        Host {Word(hop.Node)}
+          HostName {Word(hop.Address)}
+          HostKeyAlias {Word(hop.Node)}
+          Port {hop.Port}
+          User {Word(hop.User)}
+          IdentityFile "{key}"
+
+        """;
+
+    private static string Configuration(string hosts, string known) => $"""
+        IdentitiesOnly yes
+        BatchMode yes
+        UserKnownHostsFile "{known}"
+        GlobalKnownHostsFile /dev/null
+        StrictHostKeyChecking yes
+        CheckHostIP no
+        UpdateHostKeys no
+        ConnectTimeout 30
+        ServerAliveInterval 15
+        {hosts}
+        """;
 
     private static string Word(string value) => ConfigText.Word(value, "ssh_config");
 

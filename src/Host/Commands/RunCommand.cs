@@ -37,6 +37,12 @@ internal static class RunCommand
             return await PlanAsync(parsed, request, cancellationToken);
 
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Works, CloudNeed.Always, cancellationToken);
+        return await StartAsync(host, parsed, request, cancellationToken);
+    }
+
+    public static async Task<int> StartAsync(
+        HostClient host, ParseResult parsed, OwnRunRequest request, CancellationToken cancellationToken)
+    {
         host.Patience += RunPreviews.Patience;
         var start = new ConfirmedStart(parsed, cancellationToken)
         {
@@ -62,7 +68,7 @@ internal static class RunCommand
         return new([.. plan.Losses, .. plan.OtherClusters.SelectMany(other => other.Losses)]) { Plan = plan.AcceptedLosses };
     }
 
-    private static async Task<int> PlanAsync(ParseResult parsed, OwnRunRequest request, CancellationToken token)
+    public static async Task<int> PlanAsync(ParseResult parsed, OwnRunRequest request, CancellationToken token)
     {
         await using var host = await HostClient.OpenAsync(parsed, HostRole.Answers, CloudNeed.Always, token);
         var preview = await host.PostAsync<OwnRunPreview>(parsed.ClusterPath("/dry-run"), request, token);

@@ -1,4 +1,5 @@
 using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Json;
 using Masterplan.Runtime.Store;
@@ -75,6 +76,15 @@ internal sealed class ClusterLimit(IEnumerable<string> asked, IReadOnlyList<stri
 
         var known = await services.GetRequiredService<ClusterRegistry>().ListAsync();
         return new(asked, [.. known.Select(cluster => cluster.Name)]);
+    }
+
+    /// <summary>For a key that may create its clusters.</summary>
+    public IEnumerable<ConfigurationFault> FaultsOfNames()
+    {
+        if (Clusters.Count == 0)
+            return [new("clusters", "Name at least one cluster.")];
+
+        return Clusters.SelectMany(name => ClusterSpecRules.Check(new() { Name = name })).Select(fault => fault with { Path = "clusters" });
     }
 
     public IEnumerable<ConfigurationFault> Faults(AccessRole role)

@@ -22,6 +22,8 @@ internal sealed record ApiKey(string Name, AccessRole Role, string Hash, string?
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool PlanOnly { get; init; }
 
+    public bool IsClusterAdmin() => Role == AccessRole.Admin && Clusters is not null;
+
     public bool HasExpired(DateTimeOffset now) => now >= ExpiresAt;
 }
 
@@ -32,7 +34,8 @@ internal sealed record KeyTerms(string? Creator = null, ClusterLimit? Limit = nu
 
     public IEnumerable<ConfigurationFault> Faults(AccessRole role, string? workflow)
     {
-        foreach (var fault in Limit?.Faults(role) ?? [])
+        var isClusterAdmin = role == AccessRole.Admin && workflow is null;
+        foreach (var fault in (isClusterAdmin ? Limit?.FaultsOfNames() : Limit?.Faults(role)) ?? [])
             yield return fault;
         if (Days is < 1 or > LongestDays)
             yield return new("days", $"A key is valid for 1 to {LongestDays} days, not {Days}.");
@@ -110,6 +113,7 @@ internal sealed partial class Accounts
     /// <summary>An earlier release may fetch the key from a bucket. It must not recognize one whose limit it would ignore.</summary>
     private static string PrefixOf(ApiKey key) => key switch
     {
+        { Clusters: not null, Role: AccessRole.Admin } => "cluster-admin-",
         { Clusters: not null } or { ExpiresAt: not null } or { PlanOnly: true } => "restricted-",
         { Workflow: not null } => "limited-",
         _ => "",

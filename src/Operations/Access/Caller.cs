@@ -1,3 +1,4 @@
+using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Setup;
 using Masterplan.Runtime.Authoring;
@@ -17,6 +18,13 @@ internal sealed record Caller(string Name, string? Person, IReadOnlyList<string>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? OpenEndpoint { get; init; }
 
+    /// <summary>A key that may change the admins' fields of its clusters. Its runs do not inherit that.</summary>
+    [JsonIgnore]
+    public bool IsClusterAdmin { get; init; }
+
+    [JsonIgnore]
+    public bool OnlyPlans { get; init; }
+
     /// <summary>Null outside a request, and in a request without a login.</summary>
     public static Caller? Current => OfRequest.Value?.Caller;
 
@@ -28,6 +36,9 @@ internal sealed record Caller(string Name, string? Person, IReadOnlyList<string>
     {
         // Work that outlives the request must not act in the caller's name.
         var holder = OfRequest.Value = new() { Caller = context.User.AsCaller() };
+        if (holder.Caller is { OnlyPlans: true })
+            UntrustedPlan.Enter();
+
         try
         {
             await next(context);
@@ -54,6 +65,8 @@ internal sealed record Caller(string Name, string? Person, IReadOnlyList<string>
         var subject = cluster.Length == 0 ? "This may concern any cluster" : $"This concerns cluster '{cluster}'";
         return $"{subject}, and '{Name}' is limited to {string.Join(", ", Clusters)}. Ask an admin.";
     }
+
+    public bool Administers(string cluster) => IsClusterAdmin && RefusalOf(cluster) is null;
 
     public string ToJson() => JsonSerializer.Serialize(this);
 

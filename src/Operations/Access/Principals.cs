@@ -19,6 +19,7 @@ internal static class Principals
     private const string Cluster = "cluster";
     private const string Creator = "creator";
     private const string PlanOnly = "plan-only";
+    private const string ClusterAdmin = "cluster-admin";
 
     public static string CommandLine { get; } = $"{Environment.UserName} (command line)";
 
@@ -26,6 +27,7 @@ internal static class Principals
     public static ClaimsPrincipal Of(UserAccount user, string scheme, string? session = null) => Of(user, new(user.Role), scheme, session);
 
     /// <summary>A key for one workflow has no role claim, so every route that demands a role refuses it.</summary>
+    /// <remarks>An admin of some clusters is an operator on every route. Only the checks of specs know more.</remarks>
     public static ClaimsPrincipal Of(ApiKey key, string scheme)
     {
         List<Claim> claims = [new(ClaimTypes.Name, KeyPrefix + key.Name), new(KeyHash, key.Hash), .. ClaimsOf(key.Clusters)];
@@ -36,6 +38,8 @@ internal static class Principals
             claims.AddRange([new(OnlyWorkflow, key.Workflow), new(RoleInWorkflow, $"{key.Role}")]);
         else if (key.PlanOnly)
             claims.AddRange([new(ClaimTypes.Role, nameof(AccessRole.Viewer)), new(PlanOnly, "")]);
+        else if (key.IsClusterAdmin())
+            claims.AddRange([new(ClaimTypes.Role, nameof(AccessRole.Operator)), new(ClusterAdmin, "")]);
         else
             claims.Add(new(ClaimTypes.Role, $"{key.Role}"));
         return new(new ClaimsIdentity(claims, scheme));
@@ -49,7 +53,11 @@ internal static class Principals
 
         var clusters = principal.FindAll(Cluster).Select(claim => claim.Value).ToList();
         var person = principal.Has(KeyHash) ? principal.FindFirstValue(Creator) : PersonOf(name);
-        return new(name, person, clusters.Count == 0 ? null : clusters);
+        return new(name, person, clusters.Count == 0 ? null : clusters)
+        {
+            IsClusterAdmin = principal.Has(ClusterAdmin),
+            OnlyPlans = principal.IsPlanOnly(),
+        };
     }
 
     /// <summary>For a name that is not a key's.</summary>
@@ -76,6 +84,8 @@ internal static class Principals
             return $"The API key is only for the workflow '{only}', in the role {principal.FindFirstValue(RoleInWorkflow)}.";
         if (principal.IsPlanOnly() && needed == AccessRole.Operator)
             return "The API key is only for plans and dry runs.";
+        if (principal.Has(ClusterAdmin))
+            return "The API key is an admin only for the specs of its clusters.";
 
         var subject = principal.Has(KeyHash) ? "The role of the API key" : "Your role";
         return $"{subject} is too low: this needs the role {needed}.";

@@ -41,6 +41,10 @@ internal sealed class HookRequests(IServiceProvider services, CancellationToken 
             ["Turn"] = owed.Turn,
             ["Outcome"] = phase == HookPhase.After ? owed.Outcome : "",
         };
+        offered.TryAdd("PublicAddress", owed.Machine?.Address ?? "");
+        offered.TryAdd("PrivateAddress", owed.Machine?.PrivateAddress ?? "");
+        offered.TryAdd("InstanceId", owed.Machine?.ResourceId ?? "");
+
         var declared = offered.IntersectBy(OwnInputs.Names(workflow), input => input.Key, Names);
         var values = OwnInputs.Read(workflow, owed.Cluster, declared.ToDictionary());
         var schedules = services.GetRequiredService<ScheduleBoard>();

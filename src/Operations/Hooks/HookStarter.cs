@@ -34,7 +34,7 @@ internal sealed class HookStarter(IServiceProvider services, IWorkflowInstances 
         request = request with { IdempotencyKey = key, Starter = await Get<UsersRuns>().StarterOfAsync(owed.Run, token) };
         try
         {
-            var what = $"Start '{hook.WorkflowOf(phase)}' {phase} the turn of '{owed.Node}'";
+            var what = $"Start '{hook.WorkflowOf(phase)}' {HookEvent.Moment(phase, owed.Reason)} of '{owed.Node}'";
             var asker = new Requester.Automation($"hook {hook.Name}@{owed.Cluster}", what);
             var started = await Get<RunStarting>().StartAsync(asker, new RunRequest(request), token);
             return new(started.Run);

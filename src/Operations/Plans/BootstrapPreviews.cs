@@ -22,6 +22,7 @@ internal sealed class BootstrapPreviews(
     IWorkflowWalk walk,
     ClusterChecks checks,
     ITriggerStarter triggers,
+    SpecHistory history,
     RunPreviews previews)
 {
     private const string Incomparable =
@@ -50,10 +51,10 @@ internal sealed class BootstrapPreviews(
         var next = SpecRevision.Revise(known, cluster, BootstrapOperation.RequestOf(input));
         var after = new StoredSpec(cluster, next.Yaml, next.Resolved, plan.Spec.Kubernetes.Version);
         var problems = Problems(after, isIncomparable: known is not null && current is null);
-        var changes = current is null ? [] : SpecChanges.Between(current, plan.Spec);
+        var fields = current is null ? [] : SpecChanges.Fields(current, plan.Spec);
 
         var startsEmpty = input.Flag(BootstrapOperation.StartEmpty);
-        var skipsWalk = onlyChanged && changes.Count == 0 && !startsEmpty;
+        var skipsWalk = onlyChanged && fields.Count == 0 && !startsEmpty;
         var found = skipsWalk ? new([], [], []) : await look(plan);
         var policies = await NewPoliciesAsync(current, plan, cancellationToken);
 
@@ -66,11 +67,12 @@ internal sealed class BootstrapPreviews(
             CostPerMonth = ClusterCost.PerMonth(plan),
             NewerDefaults = after.NewerDefaults(),
             StoredSpec = current,
-            Changes = changes,
-            ChangedFields = current is null ? [] : SpecChanges.Fields(current, plan.Spec),
+            Changes = [.. fields.Select(change => $"{change}")],
+            ChangedFields = fields,
             Warnings =
             [
                 .. problems,
+                .. await history.UndoneByAsync(cluster, fields, cancellationToken),
                 .. after.Warnings(),
                 .. SpecWarnings.Of(plan.Spec),
                 .. await triggers.WarningsAsync(plan.Spec, current, cancellationToken),

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Masterplan.Activities.Clusters.Plans;
 using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 
 namespace Masterplan.Operations.Plans;
 
@@ -30,7 +31,7 @@ internal sealed partial record PlanRow(string Action, string Subject, string Wha
     {
         { Verb: Verbs.Store } => (Verbs.Store, ChangeText.Phrase(change)),
         _ when step is { Kind: not "api", Node: null } => (step.Action, step.What),
-        { Kind: Subjects.Hook } => (Verbs.Run, $"hook '{change.Name}' {change.Detail} the turn"),
+        { Kind: Subjects.Hook } => (Verbs.Run, $"hook '{change.Name}' {HookEvent.Moment(change.Detail, change.Cause)}"),
         { Verb: Verbs.Reload } => (change.Verb, change.Name),
         { Kind: Subjects.File } => (step.Action, change.Name),
         _ when step.Kind != "api" => (step.Action, ChangeText.OnNode(change)),

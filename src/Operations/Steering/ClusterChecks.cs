@@ -1,9 +1,11 @@
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Workflows.Steps;
+using Masterplan.Operations.Access;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Bootstrap;
 using Masterplan.Operations.Setup;
+using Masterplan.Runtime.Authoring;
 
 namespace Masterplan.Operations.Steering;
 
@@ -12,7 +14,8 @@ internal sealed class ClusterChecks(
     HostSetup host,
     ClusterRegistry registry,
     ResourceLedger ledger,
-    ClusterSecrets secrets)
+    ClusterSecrets secrets,
+    RuntimeOptions options)
 {
     /// <summary>Refuses a cluster that this host cannot work on.</summary>
     public async Task UsableAsync(string cluster, CancellationToken cancellationToken)
@@ -54,16 +57,15 @@ internal sealed class ClusterChecks(
     }
 
     /// <summary>
-    /// A look at manifests and charts downloads their files, and tries their objects as the cluster's admin.
-    /// So others' changes of them are refused before any other check, also in a plan.
+    /// A look at a spec downloads its manifests and charts, tries their objects as the cluster's admin, and logs in to its bastion.
+    /// So changes of these are refused before any other check, also in a plan.
     /// </summary>
     public async Task GuardedEarlyAsync(RunInput input, CancellationToken cancellationToken)
     {
+        List<ConfigurationFault> faults;
         try
         {
-            var paths = await ForAdminsAsync(input, cancellationToken);
-            if (!paths.Any(path => path is "manifests" or "charts"))
-                return;
+            faults = await ForAdminsAsync(input, cancellationToken);
         }
         catch (ConfigurationException)
         {
@@ -71,32 +73,36 @@ internal sealed class ClusterChecks(
             return;
         }
 
-        await GuardedAsync(input, cancellationToken);
+        var paths = faults.Select(fault => fault.Path);
+        if (paths.Any(path => ApplicationRules.Concerns(path) || path.StartsWith(BastionSpec.Path, StringComparison.Ordinal)))
+            Refuse(input, faults);
     }
 
     /// <summary>Refuses changes of the fields that only an admin may change.</summary>
-    public async Task GuardedAsync(RunInput input, CancellationToken cancellationToken)
+    public async Task GuardedAsync(RunInput input, CancellationToken cancellationToken) =>
+        Refuse(input, await ForAdminsAsync(input, cancellationToken));
+
+    private static void Refuse(RunInput input, List<ConfigurationFault> faults)
     {
-        var paths = await ForAdminsAsync(input, cancellationToken);
-        var faults = paths
-            .Select(path => new ConfigurationFault(path, "Only an admin may change this."))
-            .ToList();
         if (faults.Count > 0)
             throw new ConfigurationException($"The spec of cluster '{input.Cluster}'", faults);
     }
 
-    private async Task<IReadOnlyList<string>> ForAdminsAsync(
-        RunInput input, CancellationToken cancellationToken)
+    private async Task<List<ConfigurationFault>> ForAdminsAsync(RunInput input, CancellationToken cancellationToken)
     {
         var request = BootstrapOperation.RequestOf(input) with { FollowsOtherRuns = true };
-        if (request.Yaml.Length == 0)
+        if (request.Yaml.Length == 0 || Caller.Current is { OnlyPlans: true })
             return [];
 
         var known = await registry.FindAsync(input.Cluster, cancellationToken);
         var stored = known?.ReadSpec();
         // A cluster with an unreadable spec keeps the defaults of its own release.
-        var current = stored?.LastKnown ?? stored?.Replace("").Spec ?? new();
-        var next = SpecRevision.Revise(known, input.Cluster, request);
-        return SpecChanges.ForAdmins(current, next.Spec);
+        var current = stored?.LastKnown ?? stored?.Replace("").Spec;
+        var next = SpecRevision.Revise(known, input.Cluster, request).Spec;
+        if (Caller.Current?.Administers(input.Cluster) == true)
+            return new ClusterAdminRules(new(options.AllowPrivateAddresses)).Faults(current, next);
+
+        var paths = SpecChanges.ForAdmins(current ?? new(), next);
+        return [.. paths.Select(path => new ConfigurationFault(path, "Only an admin may change this."))];
     }
 }

@@ -211,6 +211,8 @@ internal sealed class StartChecks(
         Caller.Require(cluster);
         var runs = await active.ListAsync(cluster, cancellationToken);
         var working = runs.FirstOrDefault(run => run.DefinitionId == definitionId)?.Id;
+        if (ClusterWorkflows.Does(definitionId, Duties.ApplySpec))
+            working ??= (await active.SoakingAppliesAsync(cluster, cancellationToken)).FirstOrDefault()?.Id;
 
         var same = working;
         if (same is null && ClusterWorkflows.Does(definitionId, Duties.Soak))
@@ -253,6 +255,9 @@ internal sealed class StartChecks(
         // Two upgrades that start at the same time during a soak still take turns at the disruption lock.
         if (await active.FindSoakingAsync(cluster, cancellationToken) is not null)
             tolerated = tolerated.Append(WorkflowIds.Upgrade);
+        var isApply = ClusterWorkflows.Does(definitionId, Duties.ApplySpec);
+        if (!isApply && await active.SoakingAppliesAsync(cluster, cancellationToken) is not [])
+            tolerated = tolerated.Append(WorkflowIds.Apply);
 
         var asking = await active.AskingAsync(cluster, cancellationToken);
         var excluded = ClusterWorkflows.Ids

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Catalog;
@@ -23,7 +24,7 @@ internal static class OwnInputs
     {
         var root = workflow.Document["root"] as JsonObject ?? [];
         var named = ClusterSteps.Named(root).ToList();
-        if (named.Contains(cluster) || ClusterSteps.Loops(root).Any())
+        if (named.Contains(cluster) || ClusterSteps.Loops(root).Any() || workflow.DefinitionId == WorkflowIds.StagedUpgrade)
             yield break;
 
         var names = string.Join(" or ", named.Select(name => $"'{name}'"));

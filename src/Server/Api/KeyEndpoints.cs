@@ -123,7 +123,7 @@ internal sealed record KeyRequest(
     AccessRole Role,
     [property: Description("Limits the key to the endpoints of this workflow.")] string? Workflow = null)
 {
-    [Description("Limits an operator's key to these clusters.")]
+    [Description("Limits the key to these clusters. An admin's key then only applies their specs, and may create them.")]
     public IReadOnlyList<string>? Clusters { get; init; }
 
     [Description("After how many days the key expires; never, if unset.")]

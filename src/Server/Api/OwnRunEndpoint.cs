@@ -4,6 +4,7 @@ using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Operations.Access;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Runbooks;
+using Masterplan.Operations.Clusters.Upgrades;
 using Masterplan.Operations.Plans;
 using Masterplan.Operations.Schedules;
 using Masterplan.Operations.Setup;
@@ -35,7 +36,7 @@ internal static class OwnRunEndpoint
     {
         context.Concerns(name);
         var (services, token) = (context.RequestServices, context.RequestAborted);
-        var workflow = await UsersWorkflows.FindAsync(services, request.Workflow ?? "", token);
+        var workflow = await FindAsync(services, request.Workflow ?? "", token);
         var starting = services.GetRequiredService<RunStarting>();
         var sender = context.Sender(workflow.DefinitionId, request);
         var answer = new Answer(request.AcceptLosses, acceptedLosses);
@@ -81,7 +82,7 @@ internal static class OwnRunEndpoint
     {
         context.Concerns(name);
         var (services, token) = (context.RequestServices, context.RequestAborted);
-        var workflow = await UsersWorkflows.FindAsync(services, request.Workflow ?? "", token);
+        var workflow = await FindAsync(services, request.Workflow ?? "", token);
         var inputs = await ReadInputsAsync(workflow, name, request, context);
         await services.GetRequiredService<StartChecks>().CheckClustersAsync([name, .. OwnInputs.OtherClusters(workflow, name)], token);
         var plan = await services.GetRequiredService<RunPreviews>().ReadAsync(workflow.DefinitionId, new(inputs), token);
@@ -90,6 +91,13 @@ internal static class OwnRunEndpoint
         if (plan.Obstacles.Count == 0)
             await new WrittenNames(workflow.Document).RequireAsync(name, services, token);
         return plan;
+    }
+
+    private static async Task<WorkflowDefinition> FindAsync(IServiceProvider services, string name, CancellationToken token)
+    {
+        var definitions = services.GetRequiredService<IWorkflowDefinitions>();
+        var shipped = name == WorkflowIds.StagedUpgrade ? await definitions.FindAsync(name, VersionOptions.Published, token) : null;
+        return shipped ?? await UsersWorkflows.FindAsync(services, name, token);
     }
 
     private static async Task<Dictionary<string, object?>> ReadInputsAsync(
@@ -105,6 +113,9 @@ internal static class OwnRunEndpoint
             var mask = SecretMasks.MaskOf(services.GetRequiredService<ClusterSecrets>(), name);
             inputs[CannedResults.InputKey] = JsonSerializer.Serialize(canned.Results.Select(result => result.Masked(mask.Hide)));
         }
+
+        if (workflow.DefinitionId == WorkflowIds.StagedUpgrade)
+            await StagedUpgrade.CheckAsync(services, inputs, context.RequestAborted);
 
         var mayBeNew = UsersWorkflows.BuildsItsCluster(workflow);
         await UsersWorkflows.CheckNamesAsync(services, workflow, name, context.RequestAborted, mayBeUnknown: mayBeNew);

@@ -186,7 +186,7 @@ internal static class Exercises
             Missed = trial => trial.Scene.Internet.IsShopDown ? "the application still fails" : null,
         },
         new("a dress rehearsal", [WorkflowIds.DressRehearsal], Upgrade(" --rehearse")),
-        new("a staged upgrade", ["staged-upgrade"], StartByHandAsync)
+        new("a staged upgrade", [WorkflowIds.StagedUpgrade], StartByHandAsync)
         {
             Missed = trial => trial.WasAsked ? Shortfalls.NotPatched(trial) : "nobody was asked for approval",
         },

@@ -14,6 +14,7 @@ internal sealed record EventKind(string Name, Func<Scene, Random, Task<string?>>
     [
         .. OperationEvents.All,
         .. SpecEvents.All,
+        .. BastionEvents.All,
         .. ApplicationEvents.All,
         .. WorstDayEvents.All,
         VolumeEvents.DataLost,

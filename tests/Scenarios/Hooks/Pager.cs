@@ -19,12 +19,16 @@ internal sealed class Pager
         {
             var call = $"{context.Request.Query["call"]}".Replace("demo-", "").Trim();
             Calls.Add(call);
+            Machines[call] = $"{context.Request.Query["machine"]}";
             context.Response.StatusCode = Refuses(call) ? 500 : 200;
             return Task.CompletedTask;
         });
     }
 
     public List<string> Calls { get; } = [];
+
+    /// <summary>The address and the instance id of each call.</summary>
+    public Dictionary<string, string> Machines { get; } = [];
 
     public Predicate<string> Refuses { get; set; } = _ => false;
 
@@ -43,11 +47,13 @@ internal sealed class Pager
     /// <summary>The steps follow the request.</summary>
     public Task PublishAsync(params JsonObject[] steps)
     {
-        var url = _url + "?call=${input:Tag}${input:Phase}+${input:Node}+${input:Reason}+${input:Outcome}";
+        var url = _url + "?call=${input:Tag}${input:Phase}+${input:Node}+${input:Reason}+${input:Outcome}"
+            + "&machine=${input:PublicAddress}+${input:InstanceId}";
         return Runbook.ImportAsync(_stage, $$"""
             {"definitionId": "pager",
              "inputs": [{"name": "Cluster", "type": "String"}, {"name": "Node", "type": "String"},
                         {"name": "Reason", "type": "String"}, {"name": "Phase", "type": "String"},
+                        {"name": "PublicAddress", "type": "String"}, {"name": "InstanceId", "type": "String"},
                         {"name": "Outcome", "type": "String"}, {"name": "Tag", "type": "String", "defaultValue": ""}],
              "root": {"id": "All", "type": "Elsa.Sequence",
                       "activities": {{new JsonArray([Runbook.Step("Elsa.SendHttpRequest", new { url }), .. steps])}} } }

@@ -69,6 +69,7 @@ internal sealed partial class ReadersShell : IDisposable
         return Words(command) switch
         {
             [Program, .. var words, ">", var file] => CaptureAsync(words, text => Write(file, $"{text}\n")),
+            [Program, .. var words, "<", var file] => _stage.TypeAsync(File.ReadAllText(Path.Combine(_folder, file)), words),
             [Program, "simulate" or "export" or "import", ..] words =>
                 OffTheClockAsync(() => _stage.TypeAsync("", words[1..])),
             [Program, .. var words] when words[^1] != "&" => _stage.TypeAsync("", words),

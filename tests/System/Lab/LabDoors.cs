@@ -28,6 +28,7 @@ public sealed class LabDoors : IAsyncDisposable
             .AddDbContextFactory<ClusterDatabase>(options => options.UseSqlite($"Data Source={folder}/doors.db"))
             .AddSingleton<ClusterRegistry>()
             .AddSingleton<HostKeys>()
+            .AddSingleton<SshBastions>()
             .AddSingleton<INodeConnector, SshConnector>()
             .BuildServiceProvider();
         await using var database = await services.GetRequiredService<IDbContextFactory<ClusterDatabase>>().CreateDbContextAsync();

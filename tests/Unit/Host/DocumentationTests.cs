@@ -10,7 +10,7 @@ public sealed partial class DocumentationTests
 {
     private const int LongestReadme = 120;
     private const int LongestParagraph = 6;
-    private const int MostHandWrittenWords = 73_000;
+    private const int MostHandWrittenWords = 69_000;
     private static readonly System.CommandLine.RootCommand Root = RootCommandFactory.Create();
 
     public static TheoryData<string> Pages => [.. PackedPages()];
@@ -104,7 +104,7 @@ public sealed partial class DocumentationTests
     {
         foreach (var command in Commands().Matches(Outputs().Replace(Text(page), "")).Select(match => match.Groups[1].Value))
         {
-            var words = Words().Matches(command.Split(" #")[0]).Select(word => word.Value.Trim('\'', '"')).TakeWhile(word => word is not ("|" or "||" or ">" or "&" or "-->" or "…")).ToArray();
+            var words = Words().Matches(command.Split(" #")[0]).Select(word => word.Value.Trim('\'', '"')).TakeWhile(word => word is not ("|" or "||" or ">" or "<" or "&" or "-->" or "…")).ToArray();
             Root.Parse(words).Errors.Select(error => error.Message).ShouldBeEmpty($"{page}: {command}");
         }
     }

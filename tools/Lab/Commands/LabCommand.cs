@@ -109,7 +109,9 @@ internal static class LabCommand
             var description = await LabDescription.OfAsync(plan, cloud, artifacts);
             description.Write();
             var listing = ListNodesAsync(cloud, description, end.Token);
-            var code = await BootstrapAsync(cloud, plan, end.Token);
+            await using var bastion = plan.Spec.Access.Bastion.IsUsed() ? await cloud.StartBastionAsync(plan.Name) : null;
+            var access = plan.Spec.Access with { Bastion = bastion?.Spec ?? new() };
+            var code = await BootstrapAsync(cloud, new(plan.Spec with { Access = access }), end.Token);
             if (!end.IsCancellationRequested)
                 Console.WriteLine(code == 0
                     ? $"Lab '{name}' is up: ./lab kubectl {name} get nodes; ./lab ssh {name}-master-1 hostname; ./lab down {name}"

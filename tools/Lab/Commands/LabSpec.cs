@@ -51,6 +51,9 @@ internal static class LabSpec
     /// <summary>The lab's switch takes the place of the operator's networks.</summary>
     private static AccessSpec FromSwitch(AccessSpec access)
     {
+        if (access.Bastion.IsUsed())
+            return access;
+
         string[] own = [$"{Switch.Address}/32"];
         var clients = access.ApiElasticIp ? access.ApiCidrs : [.. access.ApiCidrs.Union(own)];
         return access with { OperatorCidrs = own, ApiCidrs = clients };

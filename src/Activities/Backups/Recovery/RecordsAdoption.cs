@@ -179,7 +179,8 @@ internal sealed class RecordsAdoption(ClusterScope scope)
         if (versions.Count != 1 || versions.Contains(recorded))
             return;
 
-        await scope.Registry.SetVersionAsync(scope.Cluster, KubernetesVersion.Parse(versions.Single()), scope.CancellationToken);
+        var running = KubernetesVersion.Parse(versions.Single());
+        await scope.Registry.SetVersionAsync(scope.Cluster, running, Author.Unknown, scope.CancellationToken);
         scope.Service<ReservationBook>().Delete(new(scope.Cluster, ReservationKinds.Upgrade));
         scope.Warn($"The nodes run {versions.Single()}. That version is recorded now, without a way back to {recorded}.");
     }

@@ -33,6 +33,16 @@ internal static class Kubeconfig
               interactiveMode: IfAvailable
         """);
 
+    /// <summary>Makes kubectl reach every server through a proxy, such as that of `ssh -D` on a bastion.</summary>
+    public static string WithProxy(string kubeconfig, string proxy)
+    {
+        if (!Uri.TryCreate(proxy, UriKind.Absolute, out var url) || url is not { Scheme: "socks5" or "http" or "https", Port: > 0 })
+            throw new ConfigurationException("The kubeconfig", "proxy", "Write the proxy's address as socks5://127.0.0.1:1080.");
+
+        const string Section = "\n  cluster:\n";
+        return kubeconfig.Replace(Section, $"{Section}    proxy-url: {YamlText.Scalar(proxy)}\n", StringComparison.Ordinal);
+    }
+
     private static string Provider(OidcSpec oidc)
     {
         var issuer = YamlText.SingleQuoted($"--oidc-issuer-url={oidc.Issuer}");

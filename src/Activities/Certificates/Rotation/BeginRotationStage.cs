@@ -37,7 +37,7 @@ public sealed class BeginRotationStage : ClusterActivity, IPreviewed
 
         // Later stages make up for a skipped step.
         if (stage == RotationStage.Issue || (stage > RotationStage.Issue && !SshKeyChange.IsPlanned(scope)))
-            await SshKeyChange.RegisterAsync(scope);
+            return await SshKeyChange.RegisterAsync(scope);
 
         return Progress.Done;
     }

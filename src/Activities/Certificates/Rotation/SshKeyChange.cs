@@ -50,27 +50,28 @@ internal static class SshKeyChange
         scope.PlannedChanges.Any(change => change.Data is { Verb: Verbs.Replace, Kind: Subjects.SshKey });
 
     /// <summary>The cloud cannot change a key. No node can be launched without one, so a cancel does not come between the calls.</summary>
-    public static async Task RegisterAsync(ClusterScope scope)
+    public static Task<Progress> RegisterAsync(ClusterScope scope) => CloudActivity.ConvergeAsync(scope, async () =>
     {
-        var (name, ours, cloud) = (scope.Plan.SshKeyName, scope.Secrets.SshKey(scope.Cluster).PublicKey, scope.Cloud);
-        var found = await cloud.SshKeys.FindAsync(name, scope.CancellationToken);
-        if (found is not null && KeyFingerprints.Recognize(scope, found.Fingerprint, ours))
-            return;
+        var (name, token) = (scope.Plan.SshKeyName, scope.CancellationToken);
+        var found = await scope.Cloud.SshKeys.FindAsync(name, token);
+        if (found is not null && KeyFingerprints.Recognize(scope, found.Fingerprint, scope.Secrets.SshKey(scope.Cluster).PublicKey))
+        {
+            SafePoint.Reach(scope.Context);
+            return Progress.Done;
+        }
+
         if (found is not null && await scope.ObserveAsync(async () => !await scope.OwnsAsync(found)))
             throw Ownership.Foreign(scope, ResourceKinds.SshKey, name);
 
-        var change = Change.Of(Verbs.Replace, Subjects.SshKey, name);
-        var waiter = new OperationWaiter(cloud.Operations, scope.Clock, scope.Tempo.Speed);
-        var patience = TimeSpan.FromMinutes(1);
-        await scope.ChangeAsync([change], async () =>
-        {
-            if (found is not null)
-                await waiter.WaitAsync(await cloud.SshKeys.DeleteAsync(name), change.What, patience);
-            var registration = await KeyFingerprints.RegisterAsync(scope, CancellationToken.None);
-            await waiter.WaitAsync(registration, change.What, patience);
-            KeyFingerprints.Recognize(scope, (await cloud.SshKeys.FindAsync(name))?.Fingerprint, ours);
-        });
-    }
+        var hold = scope.Wait(() => SafePoint.Leave(scope.Context, "The cloud is getting the new SSH key.", "The SSH key is replaced"));
+        if (!hold.IsDone)
+            return hold;
+
+        return await CloudOrders.ChangeAsync(
+            scope,
+            Change.Of(Verbs.Replace, Subjects.SshKey, name),
+            () => found is null ? KeyFingerprints.RegisterAsync(scope, token) : scope.Cloud.SshKeys.DeleteAsync(name, token));
+    });
 
     private static Task<Progress> ChangeEachAsync(
         ClusterScope scope, string verb, string key, Func<INode, Task> change) =>

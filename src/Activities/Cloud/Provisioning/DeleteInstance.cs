@@ -7,6 +7,7 @@ using Masterplan.Activities.Nodes.Drains;
 using Masterplan.Activities.Nodes.WireGuard;
 using Masterplan.Activities.Safeguards.Interlocks;
 using Masterplan.Activities.Safeguards.Reservations;
+using Masterplan.Activities.Workflows.Hooks;
 using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale.BlockStorage;
@@ -47,6 +48,8 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
         // The ledger's instance counts under any name.
         if (await CloudResources.InstancesAsync(scope, node.Name) is [var ours, ..])
         {
+            if (await HasTeardownHooksAsync(scope, node.Name) && await HooksOf(scope).BeforeAsync(node.Name) is { IsDone: false } hooks)
+                return hooks;
             if (await WithdrawAsync(scope, ours.Id) is { IsDone: false } leaving)
                 return leaving;
             if (ours.State.IsPoweredOn() && await HasSurvivorsAsync(scope, node))
@@ -60,14 +63,25 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
             scope.Cluster, ResourceKinds.Instance, node.Name, scope.CancellationToken);
         await scope.Registry.ForgetNodeAsync(scope.Plan, node, scope.CancellationToken);
         scope.Secrets.DeleteCertificates(scope.Cluster, node.Name);
-        if (!scope.Context.Get(ForTeardown))
-            await Peers.RevokeAsync(scope, node.Name);
+        if (scope.Context.Get(ForTeardown))
+            return await HooksOf(scope).AfterAsync(name => name == node.Name);
+
+        await Peers.RevokeAsync(scope, node.Name);
         return Progress.Done;
     }
+
+    private static TurnHooks HooksOf(ClusterScope scope) => new(scope, HookEvent.Teardown);
+
+    /// <summary>No hook has heard of a node that was never configured.</summary>
+    private async Task<bool> HasTeardownHooksAsync(ClusterScope scope, string node) =>
+        scope.Context.Get(ForTeardown) && scope.Plan.Spec.Hooks.Count > 0 && (await scope.NodeAsync(node)).ConfiguredAt is not null;
 
     async Task IPreviewed.PreviewAsync(ClusterScope scope)
     {
         var node = NodeOf(scope);
+        var hasHooks = await HasTeardownHooksAsync(scope, node) && await CloudResources.InstancesAsync(scope, node) is not [];
+        if (hasHooks)
+            await HooksOf(scope).PreviewAsync(node, HookPhase.Before);
         if (await scope.FindInstanceAsync(node) is { ResourceId: { } id })
             await WithdrawAsync(scope, scope.IsAssumed(node) ? null : Guid.Parse(id));
         await TurnDrain.PreviewAsync(scope, node);
@@ -76,6 +90,8 @@ public sealed class DeleteInstance : CloudNodeActivity, IPreviewed, IDisruptsNod
         await PreviewAsync(scope, node);
         if (!scope.Context.Get(ForTeardown))
             await Peers.RevokeAsync(scope, node);
+        if (hasHooks)
+            await HooksOf(scope).PreviewAsync(node, HookPhase.After);
     }
 
     private static async Task<bool> HasSurvivorsAsync(ClusterScope scope, PlannedNode node) =>

@@ -5,6 +5,7 @@ using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Nodes.FirstContact;
 using Masterplan.Activities.Nodes.Ignition;
+using Masterplan.Activities.Workflows.Hooks;
 using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale;
@@ -35,6 +36,7 @@ internal sealed class InstanceLaunch(ClusterScope scope, PlannedNode node, Ledge
 
         // A new machine has a new host key and no configuration.
         await scope.ForgetMachineAsync(node);
+        new JoinHooks(scope).Expect(node.Name);
 
         // This downloads the binaries to pin them.
         var request = await scope.SideEffectAsync(BuildRequestAsync);

@@ -190,10 +190,10 @@ internal sealed class PlanChecks(IClouds clouds, ResourceLedger ledger)
             || plan.Spec.Pools().Any(pool => pool.Pool.PrivateNetworks.Count > 0))
             faults.AddRange(await NetworksAsync(plan, cloud, cancellationToken));
         if (!clouds.IsRehearsal
-            && plan.Spec.Access.OperatorCidrs.All(cidr => cidr.StartsWith("127.", StringComparison.Ordinal)))
+            && plan.Spec.Access.SshNetworks().All(cidr => cidr.StartsWith("127.", StringComparison.Ordinal)))
             faults.Add(new("access.operatorCidrs",
                 "Only loopback may reach the nodes over SSH, so nobody can. "
-                + "Write the network that this program runs in."));
+                + "Write the network that this program runs in, or name a bastion."));
         if (await VolumeFaultAsync(plan, cloud, held, cancellationToken) is { } problem)
             faults.Add(new("addOns.volumes", problem));
         if (faults.Count > 0)

@@ -50,6 +50,9 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
             "Whether versions and images that the spec does not name become those of this release.")]
     public Input<bool> AdoptDefaults { get; set; } = new(false);
 
+    [Input(DisplayName = "etcd version", Description = "A higher version of etcd for the spec; empty keeps the spec's.")]
+    public Input<string> EtcdVersion { get; set; } = new("");
+
     [Output(DisplayName = "Masters", Description = "The masters' names.")]
     public Output<ICollection<string>> MasterNames { get; set; } = default!;
 
@@ -105,7 +108,7 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
         return Progress.Done;
     }
 
-    private static async Task StoreAsync(ClusterScope planned, ClusterRow? known, ResolvedSpec next)
+    private async Task StoreAsync(ClusterScope planned, ClusterRow? known, ResolvedSpec next)
     {
         var current = known?.ReadSpec().LastKnown;
         if (known?.Resolved != next.Resolved)
@@ -116,7 +119,10 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
         else
             await AcceptAsync();
 
-        Task AcceptAsync() => planned.Registry.AcceptAsync(next, planned.CancellationToken);
+        if (TakesSpec(planned.Context))
+            await RouteChange.LeaveDeadBastionAsync(planned);
+
+        Task AcceptAsync() => planned.Registry.AcceptAsync(next, planned.Author(), planned.CancellationToken);
     }
 
     private static bool Differs(ClusterSpec? current, ClusterSpec next) => current is null || SpecChanges.Between(current, next).Count > 0;
@@ -183,7 +189,10 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
         context.Get(Spec) is { Length: > 0 } || Spec?.Expression?.Type is not (null or "Literal");
 
     private bool AsksForChange(ActivityExecutionContext context) =>
-        context.Get(Spec) is { Length: > 0 } || CountsWorkers(context) || context.Get(AdoptDefaults);
+        context.Get(Spec) is { Length: > 0 }
+        || context.Get(EtcdVersion) is { Length: > 0 }
+        || CountsWorkers(context)
+        || context.Get(AdoptDefaults);
 
     private bool CountsWorkers(ActivityExecutionContext context) => context.Get(Workers) != 0 || context.Get(MoreWorkers) != 0;
 
@@ -194,6 +203,7 @@ public sealed class PlanCluster : NamedClusterActivity, IPreviewed
             Workers = await TotalOfWorkersAsync(context, known, cancellationToken),
             Pool = context.Get(Pool),
             AdoptsDefaults = context.Get(AdoptDefaults),
+            EtcdVersion = context.Get(EtcdVersion) ?? "",
         };
 
         var next = SpecRevision.Revise(known, ClusterOf(context), request);

@@ -1,5 +1,6 @@
 using Masterplan.Activities.Cloud;
 using Masterplan.Activities.Cloud.Provisioning;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Kubernetes.Applications;
 using Masterplan.Activities.Nodes.Connections;
@@ -28,7 +29,7 @@ internal static class SpecGuards
             {
                 refusals.Add(refusal);
             }
-            catch (NodeException)
+            catch (MasterplanException exception) when (exception is NodeException or RouteException)
             {
                 // The run may be what makes the node answer again.
             }
@@ -48,6 +49,7 @@ internal static class SpecGuards
     {
         var plan = scope.Plan;
         yield return () => PreflightCloud.CheckMastersAsync(scope, startsEmpty);
+        yield return () => RouteChange.CheckAsync(scope);
 
         // The steps of a stored spec report the rest themselves, and are retried when it is fixed.
         if (current is not null && SpecChanges.Between(current, plan.Spec).Count == 0)

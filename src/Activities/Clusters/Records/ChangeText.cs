@@ -1,3 +1,5 @@
+using Masterplan.Activities.Clusters.Specs;
+
 namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>Puts a change into words. No decision depends on them.</summary>
@@ -58,6 +60,7 @@ internal static class ChangeText
     private static string? InRecords(ChangeData change) => change.Kind switch
     {
         Subjects.Spec => "the spec",
+        Subjects.Route => $"the route to the {change.Name}s ({change.Detail})",
         Subjects.Version => $"{change.Name} as the cluster's version",
         Subjects.Upgrade or Subjects.Rollback => $"the {change.Detail} of the {change.Kind} to {change.Name}",
         Subjects.Soak => $"the {change.Detail} of the soak of {change.Name}",
@@ -134,7 +137,7 @@ internal static class ChangeText
         (_, Subjects.Peer) => $"the WireGuard key of '{change.Name}' on all nodes",
         (_, Subjects.Tunnel) when change.Node is null => $"WireGuard: every node {change.Name}",
         (_, Subjects.Tunnel) => $"WireGuard on '{change.Node}'",
-        (_, Subjects.Hook) => $"hook '{change.Name}' {change.Detail} the turn of '{change.Node}'",
+        (_, Subjects.Hook) => $"hook '{change.Name}' {HookEvent.Moment(change.Detail, change.Cause)} of '{change.Node}'",
         (_, Subjects.Command) => $"`{change.Name}` on '{change.Node}'",
         (_, Subjects.OperatingSystem) =>
             $"{change.Name} {change.Detail} on '{change.Node}' for its next reboot",

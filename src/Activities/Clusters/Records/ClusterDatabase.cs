@@ -20,6 +20,8 @@ internal sealed class ClusterDatabase(DbContextOptions<ClusterDatabase> options)
 
     public DbSet<DocumentRow> Documents => Set<DocumentRow>();
 
+    public DbSet<RevisionRow> Revisions => Set<RevisionRow>();
+
     public DbSet<AuditRow> Audit => Set<AuditRow>();
 
     /// <summary>The reservations. The property has the released name of their table.</summary>
@@ -35,6 +37,7 @@ internal sealed class ClusterDatabase(DbContextOptions<ClusterDatabase> options)
         modelBuilder.Entity<ChangeRow>().HasIndex(row => new { row.Run, row.IsMade });
         modelBuilder.Entity<ArtifactPinRow>().HasKey(row => new { row.Cluster, row.Url });
         modelBuilder.Entity<ReservationRow>().HasKey(row => new { row.Cluster, row.Kind, row.Subject });
+        modelBuilder.Entity<RevisionRow>().HasKey(row => new { row.Cluster, row.Number });
         modelBuilder.Entity<BackupRow>().HasKey(row => new { row.Cluster, row.Id });
         modelBuilder.Entity<AuditRow>().HasIndex(row => row.Cluster);
         modelBuilder.Entity<AuditRow>().HasIndex(row => row.Intent);

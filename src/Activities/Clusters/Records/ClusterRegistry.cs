@@ -56,14 +56,17 @@ internal sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databas
         cancellationToken);
 
     /// <summary>Checks only the spec of a new cluster. <see cref="SpecRevision"/> checks changes.</summary>
-    public async Task AcceptAsync(string cluster, string specYaml, CancellationToken cancellationToken = default)
+    public Task AcceptAsync(string cluster, string specYaml, CancellationToken cancellationToken = default) =>
+        AcceptAsync(cluster, specYaml, Author.Unknown, cancellationToken);
+
+    public async Task AcceptAsync(string cluster, string specYaml, Author author, CancellationToken cancellationToken)
     {
         var known = await FindAsync(cluster, cancellationToken);
         var next = known is null ? ResolvedSpec.OfNewCluster(specYaml, cluster) : known.ReadSpec().Replace(specYaml);
-        await AcceptAsync(next, cancellationToken);
+        await AcceptAsync(next, author, cancellationToken);
     }
 
-    public async Task AcceptAsync(ResolvedSpec next, CancellationToken cancellationToken = default)
+    public async Task AcceptAsync(ResolvedSpec next, Author author, CancellationToken cancellationToken)
     {
         await using var database = await Writable.CreateDbContextAsync(cancellationToken);
         var row = await database.Clusters.FindAsync([next.Spec.Name], cancellationToken);
@@ -79,17 +82,32 @@ internal sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databas
             await MachineChanges.AddAsync(database, current, next.Spec, cancellationToken);
         }
 
-        (row.SpecYaml, row.Resolved) = (next.Yaml, next.Resolved);
-        await database.SaveChangesAsync(cancellationToken);
+        if ((row.SpecYaml, row.Resolved) != (next.Yaml, next.Resolved))
+            await ReviseAsync(database, row, () => (row.SpecYaml, row.Resolved) = (next.Yaml, next.Resolved), author, cancellationToken);
     }
 
     internal Task<bool> WasChangedByAsync(string cluster, string run, CancellationToken cancellationToken) => databases.UseAsync(
         database => database.Changes.AnyAsync(row => row.Run == run && row.Cluster == cluster, cancellationToken), cancellationToken);
 
-    public Task SetVersionAsync(
-        string cluster, KubernetesVersion version, CancellationToken cancellationToken = default) => Writable.UseAsync(
-        database => database.Clusters.Where(row => row.Name == cluster)
-            .ExecuteUpdateAsync(row => row.SetProperty(r => r.Version, version.ToString()), cancellationToken), cancellationToken);
+    public async Task SetVersionAsync(
+        string cluster, KubernetesVersion version, Author author, CancellationToken cancellationToken)
+    {
+        await using var database = await Writable.CreateDbContextAsync(cancellationToken);
+        if (await database.Clusters.FindAsync([cluster], cancellationToken) is { } row)
+            await ReviseAsync(database, row, () => row.Version = $"{version}", author, cancellationToken);
+    }
+
+    private async Task ReviseAsync(ClusterDatabase database, ClusterRow row, Action change, Author author, CancellationToken token)
+    {
+        await using var transaction = await database.Database.BeginTransactionAsync(token);
+        if (database.Entry(row).State != EntityState.Added)
+            await SpecHistory.AddAsync(database, row, Author.Unknown, at: null, token);
+
+        change();
+        await database.SaveChangesAsync(token);
+        await SpecHistory.AddAsync(database, row, author, clock.GetUtcNow(), token);
+        await transaction.CommitAsync(token);
+    }
 
     public Task<NodeRow> NodeAsync(string cluster, string node, CancellationToken cancellationToken = default) => databases.UseAsync(
         async database => await RecordQueries.Of(database).Node(database, cluster, node, cancellationToken)
@@ -176,6 +194,7 @@ internal sealed class ClusterRegistry(IDbContextFactory<ClusterDatabase> databas
         await database.Documents.Where(row => row.Name.StartsWith(folder)).ExecuteDeleteAsync(cancellationToken);
         await database.Claims.Where(row => row.Cluster == cluster).ExecuteDeleteAsync(cancellationToken);
         await database.Backups.Where(row => row.Cluster == cluster).ExecuteDeleteAsync(cancellationToken);
+        await database.Revisions.Where(row => row.Cluster == cluster).ExecuteDeleteAsync(cancellationToken);
         var auditLogs = SavedAuditLogs.FolderOf(cluster);
         await database.Secrets.Where(row => row.Name.StartsWith(auditLogs)).ExecuteDeleteAsync(cancellationToken);
         await CopyFailures.ClearAsync(database, cluster, cancellationToken);

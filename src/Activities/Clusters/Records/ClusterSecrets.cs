@@ -28,6 +28,7 @@ internal sealed partial class ClusterSecrets(ISecretStore store, CertificateFact
     private const string Settings = "settings";
     private const string Registries = "registries/";
     private const string Own = "own/";
+    private const string Bastions = "bastions/";
     internal const int LongestOwn = 256 * 1024;
 
     /// <summary>Shared secrets that are not stored. They are created before the first node is configured.</summary>
@@ -124,6 +125,18 @@ internal sealed partial class ClusterSecrets(ISecretStore store, CertificateFact
     /// <summary>All clusters that have a secret. Some of them may not exist yet.</summary>
     public IEnumerable<string> ClusterNames() =>
         store.List("clusters/").Select(name => name.Split('/')[1]).Distinct().Order(StringComparer.Ordinal);
+
+    /// <summary>Null if the nodes of this role are reached directly.</summary>
+    internal Bastion? FindBastion(string cluster, NodeRole role) => Find<Bastion>(cluster, Bastions + ClusterPlan.Word(role));
+
+    internal void SaveBastion(string cluster, NodeRole role, Bastion? bastion)
+    {
+        var secret = Bastions + ClusterPlan.Word(role);
+        if (bastion is null)
+            store.DeleteAll(NameOf(cluster, secret));
+        else
+            Save(cluster, secret, bastion);
+    }
 
     internal string? FindOwn(string cluster, string name) => Find<string>(cluster, Own + name);
 

@@ -12,6 +12,9 @@ internal interface IUsersRuns
     /// <summary>Why the run may not work on this cluster. Null if its starter may change it.</summary>
     string? RefusalOf(ActivityExecutionContext step, Func<string> cluster);
 
+    /// <summary>The user or key that has started the run. Null if nobody has.</summary>
+    string? StarterOf(ActivityExecutionContext step);
+
     /// <summary>Whether it is a user's own workflow, or was called by one.</summary>
     Task<bool> IsOfUserAsync(string instance, CancellationToken cancellationToken);
 

@@ -1,3 +1,5 @@
+using Masterplan.Activities.Clusters.Specs;
+
 namespace Masterplan.Activities.Clusters.Records;
 
 /// <summary>The changes of Masterplan's own records that plans and runs list.</summary>
@@ -6,6 +8,9 @@ internal static class RecordChanges
     public static Change Spec { get; } = Change.Of(Verbs.Store, Subjects.Spec, "");
 
     public static Change Leak { get; } = Change.Of(Verbs.Store, Subjects.Rotation, "leak");
+
+    public static Change Route(NodeRole role, Bastion? bastion) =>
+        Change.Of(Verbs.Store, Subjects.Route, ClusterPlan.Word(role), detail: bastion is null ? "direct" : $"through {bastion}");
 
     public static Change Version(string version) => Change.Of(Verbs.Store, Subjects.Version, version);
 

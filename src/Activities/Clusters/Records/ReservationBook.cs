@@ -127,6 +127,7 @@ internal static class ReservationKinds
     public const string Stop = "stop";
     public const string Commands = "commands";
     public const string Hooks = "hooks";
+    public const string Joins = "joins";
     public const string Apply = "apply";
     public const string Backups = "backups";
 

@@ -14,11 +14,13 @@ internal static class SpecRevision
     {
         var stored = known?.ReadSpec();
         var isNewText = !SpecText.IsBlank(request.Yaml);
-        if (stored is not null && !isNewText && request is { Workers: <= 0, AdoptsDefaults: false })
+        if (stored is not null && !isNewText && request is { Workers: <= 0, AdoptsDefaults: false, EtcdVersion: "" })
             return stored.Keep();
         var yaml = request.Yaml;
         if (stored is not null)
             yaml = isNewText ? HiddenValues.Restore(yaml, stored) : stored.EditableYaml();
+        if (request.EtcdVersion.Length > 0)
+            yaml = SpecEditor.WithEtcdVersion(yaml, request.EtcdVersion);
 
         var next = Resolve(yaml);
         if (isNewText && WithAutoscaled(yaml, next.Spec, stored?.LastKnown) is var edited && edited != yaml)
@@ -169,6 +171,9 @@ internal sealed record SpecRequest(string Yaml)
     public int Workers { get; init; }
 
     public string? Pool { get; init; }
+
+    /// <summary>Empty leaves it to the spec.</summary>
+    public string EtcdVersion { get; init; } = "";
 
     /// <summary>Versions and images that the text does not name become those of this release.</summary>
     public bool AdoptsDefaults { get; init; }

@@ -68,6 +68,7 @@ internal static class Subjects
     public const string Rotation = "rotation";
     public const string Soak = "soak";
     public const string Spec = "spec";
+    public const string Route = "route";
     public const string Upgrade = "upgrade";
     public const string Version = "version";
 

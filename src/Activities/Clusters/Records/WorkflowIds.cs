@@ -23,6 +23,7 @@ internal static class WorkflowIds
     public const string Teardown = "cluster-teardown";
     public const string Undelete = "object-undelete";
     public const string Unprotect = "cluster-unprotect";
+    public const string StagedUpgrade = "staged-upgrade";
     public const string Upgrade = "cluster-upgrade";
     public const string WorkerAdd = "worker-add";
     public const string WorkerRemove = "worker-remove";

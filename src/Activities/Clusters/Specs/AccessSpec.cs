@@ -4,10 +4,12 @@ namespace Masterplan.Activities.Clusters.Specs;
 
 internal sealed record AccessSpec
 {
+    private const string Loopback = "127.0.0.0/8";
+
     [Description("Networks from which SSH to the nodes is allowed. The default suits only the simulated cloud; "
-        + "on Exoscale, write your own address here.")]
+        + "on Exoscale, write your own address here, or name a bastion.")]
     [OnChange(ChangeEffect.Reconfigures, ChangedBy.Admin)]
-    public IReadOnlyList<string> OperatorCidrs { get; init; } = ["127.0.0.0/8"];
+    public IReadOnlyList<string> OperatorCidrs { get; init; } = [Loopback];
 
     [Description("Networks from which the API server can be reached. "
         + "Exoscale's elastic IP needs a port that is open to all, so a narrower list needs access.apiElasticIp: false.")]
@@ -29,6 +31,18 @@ internal sealed record AccessSpec
 
     [Description("Sign-in with kubectl at an identity provider (OpenID Connect).")]
     public OidcSpec Oidc { get; init; } = new();
+
+    [Description("A jump host, through which Masterplan reaches SSH and the API of the nodes.")]
+    public BastionSpec Bastion { get; init; } = new();
+
+    /// <summary>Loopback is only the default of operatorCidrs, so a bastion replaces it.</summary>
+    public IReadOnlyList<string> SshNetworks() =>
+        Bastion.IsUsed() ? [.. OperatorCidrs.Where(cidr => cidr != Loopback).Union([BastionNetwork()])] : OperatorCidrs;
+
+    public IReadOnlyList<string> ApiNetworks() =>
+        Bastion.IsUsed() && !ApiCidrs.Contains("0.0.0.0/0") ? [.. ApiCidrs.Union([BastionNetwork()])] : ApiCidrs;
+
+    private string BastionNetwork() => $"{Bastion.Address}/32";
 }
 
 internal sealed record OidcSpec

@@ -28,6 +28,7 @@ internal sealed record AddOnsSpec
     [Description("Persistent volumes on Exoscale's block storage, and their snapshots. Masterplan's own API key must be allowed to manage "
         + "IAM roles and API keys.")]
     [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
+    [ForHostAdmins("the driver's key reaches all volumes of the account's zone", Except = false)]
     public bool Volumes { get; init; } = true;
 
     [Description("Network policies are enforced, by kube-network-policies. Without it, they have no effect. Cilium always enforces "

@@ -6,6 +6,8 @@ namespace Masterplan.Activities.Clusters.Specs;
 /// <summary>Checks the spec's manifests and charts, and puts them in order.</summary>
 internal static partial class ApplicationRules
 {
+    public static bool Concerns(string path) => path.Split('[', '.')[0] is "manifests" or "charts";
+
     public static List<(string Path, ApplicationSpec Entry)> Entries(ClusterSpec spec) =>
     [
         .. spec.Manifests.Select((manifest, index) => ($"manifests[{index}]", (ApplicationSpec)manifest)),

@@ -60,7 +60,7 @@ internal sealed record ClusterSpec
     [Description("When nodes may be rebooted into a new version of their operating system.")]
     public MaintenanceSpec Maintenance { get; init; } = new();
 
-    [Description("When workers that stay NotReady are repaired. Clusters of earlier releases have it switched off.")]
+    [Description("When workers that stay NotReady are repaired.")]
     public RepairSpec Repair { get; init; } = new();
 
     [Description("Your own health checks, and how health is judged after an upgrade.")]
@@ -68,10 +68,12 @@ internal sealed record ClusterSpec
 
     [Description("Workflows that the server starts for this cluster, by schedule or on a finding.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.Admin)]
+    [ForHostAdmins("its workflows may act on other clusters")]
     public IReadOnlyList<TriggerSpec> Triggers { get; init; } = [];
 
-    [Description("Workflows that run before and after a node's turn in every rolling change.")]
+    [Description("Workflows that run when a node has joined, and before and after its turn in a rolling change or its teardown.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.Admin)]
+    [ForHostAdmins("its workflows may act on other clusters")]
     public IReadOnlyList<HookSpec> Hooks { get; init; } = [];
 
     [Description("How often both etcd clusters are backed up, and where to.")]
@@ -87,11 +89,13 @@ internal sealed record ClusterSpec
 
     [Description("Whether a teardown and a start with an empty cluster are refused. Masters get Exoscale's instance protection too.")]
     [OnChange(ChangeEffect.Reconfigures, ChangedBy.AdminToSwitchOff)]
+    [ForHostAdmins("it guards the cluster against such keys", Except = true)]
     public bool Protected { get; init; }
 
     [Description("Whether losses of data, and all approvals, need another person than the one who has started the run. "
         + "Switching it off needs that person too.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.AdminToSwitchOff)]
+    [ForHostAdmins("it guards the cluster against such keys", Except = true)]
     public bool SecondPerson { get; init; }
 
     /// <summary>Only Exoscale's volumes have snapshots.</summary>
@@ -166,6 +170,7 @@ internal sealed record BackupSpec
     [Description("The address of the bucket's server, as in https://s3.example.org. Empty: Exoscale's object storage in the "
         + "cluster's zone.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.Admin)]
+    [ForHostAdmins("that server gets requests with this host's key for buckets", Except = "")]
     public string Endpoint { get; init; } = "";
 
     [Description("The PVCs that get a snapshot with each full backup. The first matching entry applies. "
@@ -190,6 +195,7 @@ internal sealed record NetworkSpec
     [Description("An existing private network of Exoscale with DHCP, over which the nodes reach each other. Empty: they use their public "
         + "addresses. It cannot be changed for existing clusters.")]
     [OnChange(ChangeEffect.Fixed, ChangedBy.Operator)]
+    [ForHostAdmins("other machines are in that network", Except = "")]
     public string Private { get; init; } = "";
 
     [Description("How pod traffic between nodes is encrypted: wireguard or none. A running cluster changes it in rounds, "
@@ -235,11 +241,13 @@ internal sealed record OperatingSystemSpec
 
     [Description("Address of the qcow2 image; empty takes Flatcar's own for the version.")]
     [OnChange(ChangeEffect.NewNodesOnly, ChangedBy.Admin)]
+    [ForHostAdmins("the account's clusters share their templates", Except = "")]
     public string ImageUrl { get; init; } = "";
 
     [Description("MD5 of the image in hexadecimal, as the Exoscale API asks for it; empty reads it from the DIGESTS file "
         + "beside the image.")]
     [OnChange(ChangeEffect.NewNodesOnly, ChangedBy.Admin)]
+    [ForHostAdmins("the account's clusters share their templates", Except = "")]
     public string ImageMd5 { get; init; } = "";
 
     [Description("How new instances boot the image: uefi or legacy. Change it only if they do not boot.")]

@@ -42,6 +42,7 @@ internal static class ClusterSpecRules
             .. Marks(spec), .. SignIn(spec), .. TokenIssuers.Faults(spec), .. Windows(spec), .. Backups(spec), .. Images(spec),
             .. ApplicationRules.Faults(spec),
             .. spec.Repair.Faults(),
+            .. spec.Kubernetes.FaultsOfSoak(),
             .. BackupHistoryRules.Faults(spec.Backup),
             .. VolumeBackupSpec.FaultsOf(spec),
             .. HealthRules.Faults(spec),

@@ -14,6 +14,10 @@ internal sealed record HookSpec : SpecItem
     [Description("The workflow that runs after the turn, however the turn ends. It may be the same one.")]
     public string After { get; init; } = "";
 
+    [Description("When it runs: turn, join and teardown. A join runs only the workflow 'after'. "
+        + "A new hook has all three; a stored one keeps its own, and an empty list there means turn.")]
+    public IReadOnlyList<string> Events { get; init; } = [];
+
     [Description("The nodes that the hook covers: worker, master or any.")]
     public string Role { get; init; } = "any";
 
@@ -33,11 +37,38 @@ internal sealed record HookSpec : SpecItem
 
     internal bool Has(string phase) => WorkflowOf(phase).Length > 0;
 
+    /// <summary>Every reason that is no event of its own belongs to a turn.</summary>
+    internal bool RunsFor(string reason)
+    {
+        var wanted = HookEvent.All.Contains(reason) ? reason : HookEvent.Turn;
+        return Events.DefaultIfEmpty(HookEvent.Turn).Contains(wanted);
+    }
+
+    /// <summary>Completes the hooks that name no events. A workflow that is in use must not begin to run at other moments.</summary>
+    internal static ClusterSpec WithEvents(ClusterSpec spec, IReadOnlyList<HookSpec> stored)
+    {
+        return spec with { Hooks = [.. spec.Hooks.Select(hook => hook.Events.Count > 0 ? hook : hook with { Events = EventsOf(hook) })] };
+
+        IReadOnlyList<string> EventsOf(HookSpec hook) => stored.FirstOrDefault(one => one.Name == hook.Name)?.Events ?? HookEvent.All;
+    }
+
     internal bool Covers(PlannedNode node)
     {
         var hasRole = Role == "any" || Role == ClusterPlan.Word(node.Role);
         return hasRole && (Pool.Length == 0 || Pool == node.PoolName);
     }
+}
+
+internal static class HookEvent
+{
+    public const string Turn = "turn";
+    public const string Join = "join";
+    public const string Teardown = "teardown";
+
+    public static IReadOnlyList<string> All { get; } = [Turn, Join, Teardown];
+
+    /// <summary>As in "before the turn".</summary>
+    public static string Moment(string? phase, string? reason) => $"{phase} the {(reason is Join or Teardown ? reason : Turn)}";
 }
 
 /// <summary>The names of the spec's fields, and the values of a hook's input Phase.</summary>
@@ -79,6 +110,10 @@ internal static class HookRules
     {
         if (!HookPhase.Both.Any(hook.Has))
             yield return new("before", "A hook needs a workflow. Set the field 'before', the field 'after', or both.");
+        foreach (var unknown in hook.Events.Except(HookEvent.All))
+            yield return new("events", $"'{unknown}' is not turn, join or teardown.");
+        if (hook.Events is [HookEvent.Join] && !hook.Has(HookPhase.After))
+            yield return new("after", "A join runs only this workflow, so the hook would never run.");
         if (hook.Role is not ("worker" or "master" or "any"))
             yield return new("role", $"'{hook.Role}' is not worker, master or any.");
         if (hook.DeadlineMinutes is < 1 or > 1440)

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Clusters.Specs;
 
@@ -10,6 +11,14 @@ internal sealed record KubernetesSpec
     [Description("Kubernetes version as v1.MINOR.PATCH, 1.36 to 1.38; existing clusters may have 1.35.")]
     [OnChange(ChangeEffect.NeedsUpgrade, ChangedBy.Operator)]
     public string Version { get; init; } = Pins.Kubernetes;
+
+    [Description("When `apply` raises the version, only the control plane gets it for this time, as 2d. Empty upgrades all at once.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
+    public string UpgradeSoak { get; init; } = "";
+
+    [Description("Whether such an upgrade is completed only when a person approves after the soak.")]
+    [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
+    public bool UpgradeApproval { get; init; }
 
     [Description("patch: a server installs new patch versions in the masters' maintenance window, and rolls back if health gets worse. "
         + "off: only `upgrade` and `patch` change the version.")]
@@ -61,4 +70,12 @@ internal sealed record KubernetesSpec
 
     [Description("Your own settings of kube-proxy, on all nodes. Its flags become fields of its configuration file.")]
     public ComponentSpec KubeProxy { get; init; } = new();
+
+    internal IEnumerable<ConfigurationFault> FaultsOfSoak()
+    {
+        if (UpgradeSoak.Length > 0)
+            return SoakTime.Faults("kubernetes.upgradeSoak", UpgradeSoak);
+
+        return UpgradeApproval ? [new("kubernetes.upgradeApproval", "Only a soak waits for an approval. Set upgradeSoak too.")] : [];
+    }
 }

@@ -28,7 +28,7 @@ internal sealed record MaintenanceSpec
     public int MaxSurge { get; init; }
 
     [Description("Whether a drain first adds a replica to a Deployment that would otherwise have downtime, or whose budget allows no "
-        + "eviction. Clusters of earlier releases have it switched off.")]
+        + "eviction.")]
     [OnChange(ChangeEffect.NextUse, ChangedBy.Operator)]
     public bool ExtraReplicas { get; init; } = true;
 

@@ -14,7 +14,7 @@ internal static class NetworkRules
     private static readonly Regex CidrPattern = new(@"^[0-9]{1,3}(\.[0-9]{1,3}){3}/[0-9]{1,2}\z");
 
     public static IEnumerable<ConfigurationFault> Faults(ClusterSpec spec) =>
-        [.. Networks(spec), .. Ports(spec), .. Encryption(spec)];
+        [.. Networks(spec), .. Ports(spec), .. Encryption(spec), .. spec.Access.Bastion.Faults()];
 
     public static bool IsNetwork(string text) => TryParse(text, out _);
 
@@ -55,7 +55,7 @@ internal static class NetworkRules
                 $"'{text}' is not an IPv4 network; write its first address and prefix length, as in 10.244.0.0/16.");
         foreach (var (path, text) in all.Except(all.DistinctBy(item => (item.Item1.Split('[')[0], item.Item2))))
             yield return new(path, $"'{text}' is listed twice.");
-        if (!spec.Access.ApiElasticIp && !Overlap(spec.Access.ApiCidrs, spec.Access.OperatorCidrs))
+        if (!spec.Access.ApiElasticIp && !spec.Access.Bastion.IsUsed() && !Overlap(spec.Access.ApiCidrs, spec.Access.OperatorCidrs))
             yield return new("access.apiCidrs",
                 "It admits none of access.operatorCidrs. Add Masterplan's own address.");
         if (!TryParse(spec.Network.PodCidr, out var pods)

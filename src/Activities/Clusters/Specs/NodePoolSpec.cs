@@ -30,6 +30,7 @@ internal record NodePoolSpec
 
     [Description("Existing private networks of Exoscale, in the cluster's zone, to which the nodes are attached.")]
     [OnChange(ChangeEffect.Reconfigures, ChangedBy.Operator)]
+    [ForHostAdmins("other machines are in those networks")]
     public IReadOnlyList<string> PrivateNetworks { get; init; } = [];
 
     [Description("Whether the memory that is reserved for the kubelet grows with the instance's size. Otherwise it is 256 MiB.")]

@@ -23,6 +23,17 @@ internal sealed class OnChangeAttribute(ChangeEffect effect, ChangedBy changedBy
     };
 }
 
+/// <summary>Keeps a field from a key that is an admin of some clusters only. Such a key is root on their nodes.</summary>
+/// <param name="why">Completes the sentence "Only an admin of this host may change this, because …".</param>
+[AttributeUsage(AttributeTargets.Property)]
+internal sealed class ForHostAdminsAttribute(string why) : Attribute
+{
+    public string Why => why;
+
+    /// <summary>The key may still choose this value.</summary>
+    public object? Except { get; init; }
+}
+
 internal enum ChangeEffect
 {
     Fixed,

@@ -9,6 +9,7 @@ internal sealed record ResolvedSpec(string Yaml, ClusterSpec Spec, string Resolv
         var draft = ClusterSpecReader.Bind(yaml, name, isStored: false);
         var (spec, written, faults) = draft;
         draft.Refuse(name, faults, ClusterSpecRules.Check(spec));
+        spec = HookSpec.WithEvents(spec, stored: []);
         var replaced = SpecField.DefaultsOf(spec).Where(field => written.Contains(field.Path));
         return new(yaml, spec, ResolvedValues.Write(spec, spec.Kubernetes.Version, replaced));
     }

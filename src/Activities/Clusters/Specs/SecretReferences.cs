@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Masterplan.Activities.Clusters.Specs;
 
-/// <summary>Manifests, the values of charts and health checks name a stored secret as ${secret:NAME}.</summary>
+/// <summary>Manifests, the values of charts, health checks and the bastion name a stored secret as ${secret:NAME}.</summary>
 internal static partial class SecretReferences
 {
     private const string Start = "${secret:";
@@ -12,6 +12,10 @@ internal static partial class SecretReferences
     private static readonly ConditionalWeakTable<ApplicationSpec, string[]> NamesByEntry = [];
 
     public static bool IsName(string name) => Name().IsMatch(name);
+
+    /// <summary>Null unless the whole text is one reference.</summary>
+    public static string? NameOf(string text) =>
+        Reference().Match(text) is { Success: true } found && found.Value == text ? found.Groups[1].Value : null;
 
     /// <summary>Each secret that the spec names, with the path of its field.</summary>
     public static IEnumerable<(string Path, string Name)> Of(ClusterSpec spec)
@@ -24,7 +28,8 @@ internal static partial class SecretReferences
             from item in HealthRules.Checks(spec.Health)
             from reference in Reference().Matches((item.Check as RequestCheckSpec)?.Authorization ?? "")
             select ($"{item.Path}.authorization", reference.Groups[1].Value);
-        return ofApplications.Concat(ofChecks);
+        var all = ofApplications.Concat(ofChecks);
+        return NameOf(spec.Access.Bastion.PrivateKey) is { } key ? all.Append(($"{BastionSpec.Path}.privateKey", key)) : all;
     }
 
     internal static IEnumerable<string> NamesIn(ApplicationSpec entry) => NamesByEntry.GetValue(entry, one => [.. FindNames(one)]);

@@ -79,12 +79,13 @@ internal static class SecurityGroups
     }
 
     private static IEnumerable<PlannedRule> Ssh(ClusterPlan plan) =>
-        plan.Spec.Access.OperatorCidrs.Select(cidr => new PlannedRule($"SSH from {cidr}", "tcp", 22, 22, Network: cidr));
+        plan.Spec.Access.SshNetworks().Select(cidr => new PlannedRule($"SSH from {cidr}", "tcp", 22, 22, Network: cidr));
 
     private static IEnumerable<PlannedRule> ApiServer(ClusterPlan plan)
     {
         var port = plan.Spec.Kubernetes.ApiPort;
-        return plan.Spec.Access.ApiCidrs.Select(cidr => new PlannedRule($"Kubernetes API from {cidr}", "tcp", port, port, Network: cidr));
+        var networks = plan.Spec.Access.ApiNetworks();
+        return networks.Select(cidr => new PlannedRule($"Kubernetes API from {cidr}", "tcp", port, port, Network: cidr));
     }
 
     private static IEnumerable<PlannedRule> MasterOnly(string master) =>

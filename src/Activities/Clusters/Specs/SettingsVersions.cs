@@ -2,7 +2,7 @@ namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>
 /// A change of the flags, units or files of nodes restarts what reads them. So it gets a new version, which existing clusters adopt on
-/// request. docs/updating.md lists the versions.
+/// request. CHANGELOG.md lists the versions.
 /// </summary>
 internal static class SettingsVersions
 {

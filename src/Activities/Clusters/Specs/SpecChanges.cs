@@ -1,3 +1,6 @@
+using System.Reflection;
+using Masterplan.Activities.Workflows.Steps;
+
 namespace Masterplan.Activities.Clusters.Specs;
 
 /// <summary>A field that differs between two specs. A value is null if that spec lacks the field.</summary>
@@ -40,6 +43,22 @@ internal static class SpecChanges
         }
 
         return paths;
+    }
+
+    /// <summary>The changes that would let an admin of this cluster reach further. The current spec is null for a new cluster.</summary>
+    public static IEnumerable<ConfigurationFault> ForHostAdmins(ClusterSpec? current, ClusterSpec desired)
+    {
+        // Nobody has granted a new cluster its default volumes.
+        var held = SpecField.AllOf(current ?? new() { AddOns = new() { Volumes = false } }).ToLookup(field => field.Key);
+        foreach (var (field, ofRelease) in SpecField.AllOf(desired).Zip(SpecField.DefaultsOf(desired)))
+        {
+            var rule = field.Member.GetCustomAttribute<ForHostAdminsAttribute>();
+            if (rule is null || field.Value.Equals(rule.Except) || !Differ(field, held[field.Key].FirstOrDefault() ?? ofRelease))
+                continue;
+
+            var way = field.Value is true ? " Write false, or ask an admin to apply it once." : "";
+            yield return new(field.Path, $"Only an admin of this host may change this, because {rule.Why}.{way}");
+        }
     }
 
     private static bool NeedsAdmin(SpecField field, SpecField before, SpecField ofRelease) => field.OnChange.ChangedBy switch

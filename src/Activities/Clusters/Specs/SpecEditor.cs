@@ -36,6 +36,10 @@ internal static class SpecEditor
             : yaml;
     }
 
+    internal static string WithEtcdVersion(string yaml, string version) => KubernetesVersion.TryParse(version, out var parsed)
+        ? With(yaml, [new("etcd", null, "version", $"{parsed}")])
+        : throw new ConfigurationException("The request", "etcd", $"'{version}' is not a version; write it as {Pins.Etcd}.");
+
     /// <summary>Replaces each alias with its value.</summary>
     internal static string WithoutAliases(string yaml)
     {

@@ -151,6 +151,7 @@ internal sealed class StoredSpec
         var spec = (_text?.Spec ?? new()) with { Name = _cluster };
         if (_text?.Written.Contains(SpecField.Pools) != true)
             spec = spec with { WorkerPools = [.. resolved.Pools.Select(name => new WorkerPoolSpec { Name = name })] };
+        IReadOnlyList<HookSpec> stored = [];
         foreach (var field in SpecField.AllOf(spec))
         {
             // Reading the default too finds all damage now.
@@ -159,9 +160,11 @@ internal sealed class StoredSpec
                 field.Set(value);
             else
                 KeyOrder.Keep(field, value);
+            if (value is IReadOnlyList<HookSpec> hooks)
+                stored = hooks;
         }
 
-        return spec;
+        return HookSpec.WithEvents(spec, stored);
     }
 
     private ResolvedSpec Resolve(string yaml, SpecDraft draft, bool adoptsDefaults)
@@ -191,7 +194,7 @@ internal sealed class StoredSpec
         // Files from before an upgrade stay valid.
         if (spec.Kubernetes.Version == _writtenVersion || spec.Kubernetes.Version == _resolved.FirstVersion || LastKnown is null)
             spec = Running(spec, _spec.Kubernetes.Version);
-        return Record(yaml, spec, IsNamed);
+        return Record(yaml, HookSpec.WithEvents(spec, _spec.Hooks), IsNamed);
 
         bool IsNamed(SpecField field) => draft.Written.Contains(field.Path);
     }

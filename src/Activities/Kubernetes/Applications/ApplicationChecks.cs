@@ -13,6 +13,12 @@ internal static class ApplicationChecks
     {
         var known = ApplicationRules.Entries(current ?? new()).Select(item => (item.Entry.Url, item.Entry.Sha256)).ToHashSet();
         var faults = MissingSecrets(scope);
+        if (UntrustedPlan.IsUnderWay)
+        {
+            Refuse(scope, faults);
+            return;
+        }
+
         foreach (var (path, entry) in ApplicationRules.Entries(scope.Plan.Spec))
         {
             if (entry.Url.Length > 0 && !known.Contains((entry.Url, entry.Sha256)) && await FaultOfFileAsync(scope, entry) is { } fault)
@@ -27,7 +33,7 @@ internal static class ApplicationChecks
 
     public static void DemandSecrets(ClusterScope scope) => Refuse(scope, MissingSecrets(scope));
 
-    private static bool HaveChanged(ClusterSpec current, ClusterSpec next) =>
+    public static bool HaveChanged(ClusterSpec current, ClusterSpec next) =>
         SpecChanges.Between(current, current with { Manifests = next.Manifests, Charts = next.Charts }).Count > 0;
 
     private static async Task<List<ConfigurationFault>> TakenNamesAsync(ClusterScope scope)

@@ -18,6 +18,12 @@ public sealed class ApplyManifestsAndCharts : ClusterActivity, IPreviewed, IOnly
         if (scope.Unreached.Contains(Preview.Api))
             return;
 
+        if (UntrustedPlan.IsUnderWay && ApplicationChecks.HaveChanged(scope.SpecBeforePlan ?? new(), scope.Plan.Spec))
+        {
+            scope.Warn("A key for plans lists changed manifests and charts, but not their objects. An apply plans those before it starts.");
+            return;
+        }
+
         await AttemptAsync(scope);
         await StricterPodSecurity.WarnAsync(scope);
     }

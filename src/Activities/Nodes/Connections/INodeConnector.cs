@@ -48,6 +48,12 @@ internal sealed record NodeTarget(string Cluster, string Name, string Address, S
     /// </summary>
     public IReadOnlyList<NodeTarget> Masters { get; init; } = [];
 
+    /// <summary>Null for a direct connection, and for a node that is reached through the masters.</summary>
+    public Bastion? Bastion { get; init; }
+
+    /// <summary>The bastion of the first hop.</summary>
+    public Bastion? FirstBastion => Masters is [var master, ..] ? master.Bastion : Bastion;
+
     /// <summary>
     /// A reading of health gets a second connection while the first is in use, as during a long backup.
     /// </summary>
@@ -63,7 +69,8 @@ internal sealed record NodeTarget(string Cluster, string Name, string Address, S
             return [];
 
         var key = secrets.SshKey(plan.Name);
-        return masters.ConvertAll(master => new NodeTarget(plan.Name, master.Key, master.Value, key));
+        var bastion = secrets.FindBastion(plan.Name, NodeRole.Master);
+        return masters.ConvertAll(master => new NodeTarget(plan.Name, master.Key, master.Value, key) { Bastion = bastion });
     }
 
     /// <summary>
@@ -74,7 +81,11 @@ internal sealed record NodeTarget(string Cluster, string Name, string Address, S
     {
         var target = new NodeTarget(plan.Name, machine.Name, machine.SshAddress!, secrets.SshKey(plan.Name));
         if (machine.Address is not null)
-            return target;
+        {
+            // A master that is being removed has left the plan.
+            var isMaster = machine.Name.StartsWith($"{plan.Name}-{ClusterPlan.Word(NodeRole.Master)}-", StringComparison.Ordinal);
+            return target with { Bastion = secrets.FindBastion(plan.Name, isMaster ? NodeRole.Master : NodeRole.Worker) };
+        }
 
         var masters = MastersOf(plan, held.Where(entry => entry.PrivateAddress is not null), secrets);
         if (masters.Count == 0)

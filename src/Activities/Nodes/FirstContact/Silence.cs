@@ -25,7 +25,9 @@ internal sealed record Silence(InstanceState State, PortState? Ssh, int OtherPor
         var port = scope.Plan.Node(entry.Name).Role == NodeRole.Master
             ? scope.Plan.Spec.Kubernetes.ApiPort
             : 80;
-        if (entry.Address is not { } address)
+
+        // A forwarded port accepts every connection.
+        if (entry.Address is not { } address || scope.Plan.Spec.Access.Bastion.IsUsed())
             return new(instance.State, null, port, null);
 
         var connector = scope.Service<INodeConnector>();
@@ -49,6 +51,8 @@ internal sealed record Silence(InstanceState State, PortState? Ssh, int OtherPor
             + "Check for a proxy or firewall on the way.",
         { Ssh: PortState.Silent, Other: not PortState.Silent } => Filtered(spec),
         _ when hasAnswered => "It may hang. Restart it in Exoscale's portal.",
+        _ when spec.Access.Bastion.IsUsed() => "The bastion answers. Check that it forwards to port 22 of the nodes. "
+            + "If its connections leave from another address, add that to access.operatorCidrs.",
         { Ssh: null } => "It has no public address. "
             + "Check that its private network has DHCP, and a router to the internet.",
         { Ssh: PortState.Refused } => "The kernel runs, but the first boot has not ended. "

@@ -1,3 +1,4 @@
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Nodes.Connections;
 using Renci.SshNet;
 
@@ -15,6 +16,8 @@ internal sealed class SshConnection(NodeTarget target, Func<CancellationToken, T
 
     private readonly SemaphoreSlim _turn = new(1, 1);
     private ISshSession? _session;
+
+    public IBastions? Bastions { get; init; }
 
     public bool IsInUse => _turn.CurrentCount == 0;
 
@@ -50,6 +53,7 @@ internal sealed class SshConnection(NodeTarget target, Func<CancellationToken, T
         if (first == running && broken is null)
             return await running;
         Drop();
+        await BlameBastionAsync();
         cancellationToken.ThrowIfCancellationRequested();
         if (broken is not null)
         {
@@ -86,11 +90,20 @@ internal sealed class SshConnection(NodeTarget target, Func<CancellationToken, T
         catch (OperationCanceledException exception)
         {
             Abandon(connecting);
+            await BlameBastionAsync();
             cancellationToken.ThrowIfCancellationRequested();
             throw NodeException.Unreachable(target.Name, $"Node '{target.Name}' at {target.Address} cannot be reached "
                 + $"over SSH: it did not accept the connection within {ConnectLimit.TotalSeconds:0} s", exception);
         }
+        catch (NodeException exception) when (exception.IsTransient)
+        {
+            await BlameBastionAsync();
+            throw;
+        }
     }
+
+    /// <summary>It also follows a cancellation, which may be the timeout of a caller that judges the node.</summary>
+    private Task BlameBastionAsync() => target.FirstBastion is { } bastion ? Bastions!.BlameAsync(bastion) : Task.CompletedTask;
 
     private async Task UntilSilentAsync(ISshSession asked, CancellationToken over)
     {
@@ -118,51 +131,3 @@ internal sealed class SshConnection(NodeTarget target, Func<CancellationToken, T
 }
 
 internal sealed record SshCommandLine(string Text, ReadOnlyMemory<byte>? Input, string Title, TimeSpan Limit);
-
-/// <summary>Reaches nodes without a public address through a master. They share one connection to it, because sshd limits their
-/// number.</summary>
-internal sealed class SshBridge(NodeTarget master, HostKeys hostKeys, TimeProvider clock) : IDisposable
-{
-    private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(5);
-    private readonly SemaphoreSlim _turn = new(1, 1);
-    private SshSession? _session;
-
-    /// <summary>Returns a port on loopback that leads to the node's sshd.</summary>
-    public async Task<ForwardedPortLocal> OpenAsync(string address, CancellationToken cancellationToken)
-    {
-        await _turn.WaitAsync(cancellationToken);
-        try
-        {
-            if (_session is { } known && !await AnswersAsync(known, cancellationToken))
-            {
-                _session = null;
-                _ = Task.Run(known.Dispose, CancellationToken.None);
-            }
-
-            _session ??= await SshSession.ConnectAsync(master, hostKeys, null, cancellationToken);
-            return _session.Forward(address);
-        }
-        finally
-        {
-            _turn.Release();
-        }
-    }
-
-    public void Dispose()
-    {
-        _session?.Dispose();
-        _turn.Dispose();
-    }
-
-    private async Task<bool> AnswersAsync(SshSession session, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return session.IsConnected && await session.AnswersAsync().WaitAsync(AnswerTime, clock, cancellationToken);
-        }
-        catch (TimeoutException)
-        {
-            return false;
-        }
-    }
-}

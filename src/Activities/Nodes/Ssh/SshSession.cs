@@ -1,16 +1,18 @@
 using System.Collections.Concurrent;
 using System.Net;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Workflows.Steps;
 using Renci.SshNet;
 using Renci.SshNet.Common;
+using Renci.SshNet.Messages.Transport;
 
 namespace Masterplan.Activities.Nodes.Ssh;
 
 /// <summary>SSH.NET blocks threads while it waits, so its calls run on others.</summary>
 internal sealed class SshSession(SshClient client, ForwardedPortLocal? way) : ISshSession
 {
-    private const int Port = 22;
+    public const int Port = 22;
 
     private static readonly TimeSpan KeepAlive = TimeSpan.FromSeconds(15);
 
@@ -22,11 +24,8 @@ internal sealed class SshSession(SshClient client, ForwardedPortLocal? way) : IS
     public static async Task<SshSession> ConnectAsync(
         NodeTarget target, HostKeys hostKeys, ForwardedPortLocal? way, CancellationToken cancellationToken)
     {
-        using var key = new MemoryStream(Encoding.UTF8.GetBytes(target.Key.PrivateKey));
         var (host, port) = way is null ? (target.Address, Port) : (way.BoundHost, (int)way.BoundPort);
-        var method = new PrivateKeyAuthenticationMethod("core", new PrivateKeyFile(key));
-        var information = new ConnectionInfo(host, port, "core", method) { Timeout = AnswerTime };
-        var connecting = new SshClient(information) { KeepAliveInterval = KeepAlive };
+        var connecting = ClientOf(host, port, "core", target.Key.PrivateKey);
         string? shown = null;
         // Refuses a wrong key during the handshake, before anything is sent. The key of a new node is recorded after it.
         connecting.HostKeyReceived += (_, received) =>
@@ -58,6 +57,63 @@ internal sealed class SshSession(SshClient client, ForwardedPortLocal? way) : IS
             throw;
         }
     }
+
+    /// <summary>Throws <see cref="RouteException"/>. Nothing is sent to a host with another key.</summary>
+    public static async Task<SshSession> ConnectAsync(Bastion bastion, CancellationToken cancellationToken)
+    {
+        var (type, hostKey) = (bastion.HostKey.Split(' ')[0], bastion.HostKey.Split(' ')[1]);
+        var connecting = ClientOf(bastion.Address, bastion.Port, bastion.User, bastion.PrivateKey);
+
+        // A host has a key of each type, and shows the first that the client asks for.
+        string[] wanted = type == "ssh-rsa" ? ["rsa-sha2-512", "rsa-sha2-256"] : [type];
+        foreach (var other in connecting.ConnectionInfo.HostKeyAlgorithms.Keys.Except(wanted).ToList())
+            connecting.ConnectionInfo.HostKeyAlgorithms.Remove(other);
+
+        var shown = $"no key of the type {type}";
+        connecting.HostKeyReceived += (_, received) =>
+        {
+            shown = $"the key SHA256:{received.FingerPrintSHA256}";
+            received.CanTrust = Convert.ToBase64String(received.HostKey) == hostKey;
+        };
+        try
+        {
+            await Task.Run(() => connecting.ConnectAsync(cancellationToken), cancellationToken);
+            return new SshSession(connecting, way: null);
+        }
+        catch (Exception exception)
+        {
+            connecting.Dispose();
+            cancellationToken.ThrowIfCancellationRequested();
+            throw exception switch
+            {
+                SshAuthenticationException => bastion.Refusal("refuses the login. Check its user and privateKey.", exception),
+                SshConnectionException { DisconnectReason: DisconnectReason.KeyExchangeFailed } =>
+                    bastion.Refusal($"shows {shown}, and not its hostKey. Another machine may answer; nothing was sent to it.", exception),
+                _ => bastion.Silence(exception.Message, exception),
+            };
+        }
+    }
+
+    /// <summary>Null if SSH.NET can log in with it.</summary>
+    public static string? FaultOf(string privateKey)
+    {
+        try
+        {
+            Read(privateKey).Dispose();
+            return null;
+        }
+        catch (SshPassPhraseNullOrEmptyException)
+        {
+            return "has a passphrase. Remove it with `ssh-keygen -p`.";
+        }
+        catch (Exception exception) when (exception is not OutOfMemoryException)
+        {
+            return "is no private key in the format of OpenSSH or PEM.";
+        }
+    }
+
+    /// <summary>Closing blocks until the other side has given up on the connection.</summary>
+    public static void Close(ForwardedPortLocal way) => _ = Task.Run(way.Dispose, CancellationToken.None);
 
     public Task<CommandResult> RunAsync(string commandLine, ReadOnlyMemory<byte>? input) => Task.Run(async () =>
     {
@@ -95,11 +151,11 @@ internal sealed class SshSession(SshClient client, ForwardedPortLocal? way) : IS
         }
     }
 
-    public ForwardedPortLocal Forward(string address)
+    public ForwardedPortLocal Forward(string address, int target)
     {
         foreach (var ended in client.ForwardedPorts.Where(port => !port.IsStarted).ToList())
             client.RemoveForwardedPort(ended);
-        var port = new ForwardedPortLocal(IPAddress.Loopback.ToString(), address, Port);
+        var port = new ForwardedPortLocal(IPAddress.Loopback.ToString(), address, (uint)target);
         client.AddForwardedPort(port);
         // SSH.NET blocks a thread of the pool for each port in use.
         ThreadPool.GetMinThreads(out var threads, out var others);
@@ -113,6 +169,18 @@ internal sealed class SshSession(SshClient client, ForwardedPortLocal? way) : IS
         client.Dispose();
         way?.Dispose();
     }
+
+    private static SshClient ClientOf(string host, int port, string user, string privateKey)
+    {
+        var method = new PrivateKeyAuthenticationMethod(user, Read(privateKey));
+        return new(new ConnectionInfo(host, port, user, method) { Timeout = AnswerTime }) { KeepAliveInterval = KeepAlive };
+    }
+
+    private static PrivateKeyFile Read(string privateKey)
+    {
+        using var text = new MemoryStream(Encoding.UTF8.GetBytes(privateKey));
+        return new(text);
+    }
 }
 
 internal interface ISshSession : IDisposable
@@ -124,72 +192,4 @@ internal interface ISshSession : IDisposable
 
     /// <summary>A refusal is an answer too.</summary>
     Task<bool> AnswersAsync();
-}
-
-internal sealed class SshConnector(HostKeys hostKeys, TimeProvider clock) : INodeConnector, IDisposable
-{
-    private readonly ConcurrentDictionary<string, SshConnection> _connections = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<string, SshBridge> _bridges = new(StringComparer.Ordinal);
-
-    /// <summary>By node. Masters may be replaced while a connection exists.</summary>
-    private readonly ConcurrentDictionary<string, IReadOnlyList<NodeTarget>> _masters = new(StringComparer.Ordinal);
-
-    public async Task<INode> OpenAsync(NodeTarget target, CancellationToken cancellationToken = default)
-    {
-        _masters[Key(target)] = target.Masters;
-        var connection = _connections.GetOrAdd(Key(target), Create);
-        if (target.IsForReading && connection.IsInUse)
-            connection = _connections.GetOrAdd($"{Key(target)} reading", Create);
-
-        await connection.EnterAsync(cancellationToken);
-        return new SshNode(target.Name, connection);
-
-        SshConnection Create(string key) => new(target, token => ConnectAsync(target, token), clock);
-    }
-
-    public void Dispose()
-    {
-        foreach (var connection in _connections.Values)
-            connection.Dispose();
-        foreach (var bridge in _bridges.Values)
-            bridge.Dispose();
-    }
-
-    /// <summary>A new cluster may have the name and the addresses of a deleted one, but has another key.</summary>
-    private static string Key(NodeTarget target) => $"{target.Cluster} {target.Name} {target.Address} {target.Key.PublicKey}";
-
-    private async Task<ISshSession> ConnectAsync(NodeTarget target, CancellationToken cancellationToken)
-    {
-        var masters = _masters[Key(target)];
-        var way = masters.Count == 0 ? null : await FindWayAsync(masters, target.Address, cancellationToken);
-        try
-        {
-            return await SshSession.ConnectAsync(target, hostKeys, way, cancellationToken);
-        }
-        catch when (way is not null)
-        {
-            // This blocks until the master has given up on the node.
-            _ = Task.Run(way.Dispose, CancellationToken.None);
-            throw;
-        }
-    }
-
-    private async Task<ForwardedPortLocal> FindWayAsync(
-        IReadOnlyList<NodeTarget> masters, string address, CancellationToken cancellationToken)
-    {
-        NodeException? unreachable = null;
-        foreach (var master in masters)
-        {
-            try
-            {
-                return await _bridges.GetOrAdd(Key(master), _ => new(master, hostKeys, clock)).OpenAsync(address, cancellationToken);
-            }
-            catch (NodeException exception) when (exception.IsTransient)
-            {
-                unreachable = exception;
-            }
-        }
-
-        throw unreachable!;
-    }
 }

@@ -6,6 +6,7 @@ using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Safeguards.Coordination;
 using Masterplan.Activities.Safeguards.Gates;
+using Masterplan.Activities.Workflows.Hooks;
 using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Activities.Workflows.Steps;
 
@@ -28,6 +29,8 @@ public sealed class OperationFrame : Frame
     private readonly PassGate _tryNewNodes = new() { Id = "TryNewNodes", OfNewNodes = true, MayFail = new(true) };
     private readonly SpreadAddOns _spread = SpreadStep();
     private readonly ReleaseDisruptionLock _release = new() { Id = "Release" };
+    private readonly RunJoinHooks _joinHooks = new() { Id = "JoinHooks" };
+    private readonly RunJoinHooks _startJoinHooks = new() { Id = "StartJoinHooks", IsUnattended = true };
     private readonly WaitForControlPlane _wait = WaitStep("ControlPlane", minutes: 10, mayFail: false);
     private readonly WaitForControlPlane _tryWait = WaitStep("TryControlPlane", minutes: 1, mayFail: true);
     private readonly PassGate _gate = new() { Id = "Gate", AssumesBaseline = true };
@@ -66,7 +69,7 @@ public sealed class OperationFrame : Frame
     public override IEnumerable<IActivity> Steps =>
     [
         _losses, _lock, _briefLock, _overdueBackup, _baseline, _newNodes, _tryNewNodes, _spread, _release, _bucket, _wait, _tryWait, _gate,
-        _firstBackup, _firstCopy,
+        _firstBackup, _firstCopy, _joinHooks, _startJoinHooks,
     ];
 
     private protected override IEnumerable<IActivity> Drawable => [_lock, _briefLock];
@@ -132,6 +135,8 @@ public sealed class OperationFrame : Frame
             (_gate, Rules.TestsCluster),
             (_firstBackup, isFirst),
             (_firstCopy, isFirst),
+            (_joinHooks, Rules.AddsNodes && !onlyWarns),
+            (_startJoinHooks, Rules.AddsNodes && onlyWarns),
         ];
     }
 

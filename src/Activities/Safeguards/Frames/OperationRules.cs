@@ -15,6 +15,9 @@ internal sealed record OperationRules
     /// <summary>It then ends with the cluster's first backup.</summary>
     public bool BuildsCluster { get; init; }
 
+    /// <summary>It then ends with the hooks of the nodes that have joined.</summary>
+    public bool AddsNodes { get; init; }
+
     public bool TestsNewNodes { get; init; }
 
     public bool MovesPods { get; init; }

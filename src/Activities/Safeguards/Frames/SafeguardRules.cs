@@ -9,6 +9,7 @@ internal static class SafeguardRules
 
     private static readonly OperationRules Changing = new() { WaitsForControlPlane = true };
     private static readonly OperationRules Rolling = Changing with { MovesPods = true, ReleasesLock = true };
+    private static readonly OperationRules Adding = Rolling with { AddsNodes = true };
 
     private static readonly TurnRules Replacement = new("replacement", "the replacement of {Node}")
     {
@@ -41,19 +42,19 @@ internal static class SafeguardRules
 
     public static Dictionary<string, OperationRules> Operations { get; } = new()
     {
-        [WorkflowIds.Bootstrap] = Rolling with { UpdatesBucket = true, TestsCluster = true, BacksUp = true, BuildsCluster = true },
+        [WorkflowIds.Bootstrap] = Adding with { UpdatesBucket = true, TestsCluster = true, BacksUp = true, BuildsCluster = true },
         [WorkflowIds.Upgrade] = Rolling with { LockPurpose = ForUpgrade, UpdatesBucket = true },
         [WorkflowIds.Rollback] = Rolling with { LockPurpose = "the rollback", UpdatesBucket = true, BacksUp = true },
         [WorkflowIds.Maintenance] = Rolling with { LockPurpose = "OS maintenance", HasSchedule = true, BacksUp = true },
         [WorkflowIds.Rotation] = Rolling with { BacksUp = true },
         [WorkflowIds.Renewal] = Changing with { HasSchedule = true, ChosenMasters = "Masters", BacksUp = true },
         [WorkflowIds.KeyRotation] = Changing with { UpdatesBucket = true, BacksUp = true },
-        [WorkflowIds.WorkerAdd] = Changing with { NotesBaseline = true, TestsNewNodes = true, MovesPods = true, BacksUp = true },
+        [WorkflowIds.WorkerAdd] = Adding with { NotesBaseline = true, TestsNewNodes = true, ReleasesLock = false, BacksUp = true },
         [WorkflowIds.WorkerRemove] = Rolling with { LockPurpose = "the removal of workers", NotesBaseline = true, BacksUp = true },
-        [WorkflowIds.WorkerReplace] = Rolling with { ChangesOnlyWorkers = true, BacksUp = true },
-        [WorkflowIds.MasterReplace] = Rolling with { LockPurpose = Replacement.LockPurpose, TestsCluster = true },
+        [WorkflowIds.WorkerReplace] = Adding with { ChangesOnlyWorkers = true, BacksUp = true },
+        [WorkflowIds.MasterReplace] = Adding with { LockPurpose = Replacement.LockPurpose, TestsCluster = true },
         [WorkflowIds.MasterRemove] = Rolling with { LockPurpose = "the removal of masters", TestsCluster = true, BacksUp = true },
-        [WorkflowIds.Restore] = Changing with { LockPurpose = "the restore" },
+        [WorkflowIds.Restore] = Changing with { LockPurpose = "the restore", AddsNodes = true },
         [WorkflowIds.Recovery] = new() { LockPurpose = "the recovery of the masters" },
         [WorkflowIds.WorkerRepair] = new() { LockPurpose = "the repair of a worker", ReleasesLock = true },
         [WorkflowIds.MasterRepair] = new() { LockPurpose = "the repair of a master", ReleasesLock = true },
@@ -69,7 +70,7 @@ internal static class SafeguardRules
         [WorkflowIds.RecoveryMasters] = Changing with { ReleasesLock = true },
 
         // Surge nodes must work before the first drain.
-        [WorkflowIds.SparesLaunch] = new() { NotesBaseline = true, TestsNewNodes = true },
+        [WorkflowIds.SparesLaunch] = new() { NotesBaseline = true, TestsNewNodes = true, AddsNodes = true },
     };
 
     public static bool Surround(string workflow) =>

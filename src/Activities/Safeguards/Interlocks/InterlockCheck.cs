@@ -16,9 +16,11 @@ internal sealed class InterlockCheck(Func<Stakes, Facts, LossConsent, Ruling> de
     {
         var stakesByNode = new Dictionary<string, Stakes>(StringComparer.Ordinal);
         var isOfMachine = false;
+        var endsMachine = false;
         foreach (var change in changes)
         {
             isOfMachine |= change.Data.Kind == Subjects.Instance;
+            endsMachine |= change.Data is { Kind: Subjects.Instance, Verb: Verbs.Stop or Verbs.Reboot or Verbs.Delete };
             var stakes = ChangeStakes.Of(change.Data) ?? throw Refusal(change);
             if (stakes == Stakes.None)
                 continue;
@@ -26,6 +28,10 @@ internal sealed class InterlockCheck(Func<Stakes, Facts, LossConsent, Ruling> de
             var node = change.Data.Node ?? throw Refusal(change);
             stakesByNode[node] = stakesByNode.GetValueOrDefault(node) | stakes;
         }
+
+        // Behind a dead bastion, every machine looks lost.
+        if (endsMachine && !(await FactReader.ExemptionsAsync(scope)).Contains(Exemption.Teardown))
+            await scope.CheckBastionAsync();
 
         foreach (var (node, stakes) in stakesByNode)
             await PassAsync(scope, node, stakes, isOfMachine);

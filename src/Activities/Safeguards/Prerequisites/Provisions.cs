@@ -10,6 +10,7 @@ using Masterplan.Activities.Kubernetes.AddOns;
 using Masterplan.Activities.Kubernetes.Ingress;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.FirstContact;
+using Masterplan.Activities.Workflows.Hooks;
 using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Activities.Workflows.Steps;
 
@@ -117,6 +118,7 @@ internal static class Provisions
             () => new LabelNodes().WorkForAsync(scope),
             () => new PublishIngress().WorkForAsync(scope),
             () => new SpreadAddOns().WorkForAsync(scope),
+            () => new JoinHooks(scope).RunAsync(waits: true),
         ]);
     }
 

@@ -37,7 +37,7 @@ internal interface IClusterRuns
     bool Excludes(string starting, string active) => true;
 
     /// <summary>False in a command that works on another run, and may end at any moment.</summary>
-    bool IsAttended(string run) => true;
+    Task<bool> IsAttendedAsync(string run, CancellationToken cancellationToken) => Task.FromResult(true);
 
     /// <summary>Also true of an unknown run, and on an engine that cannot describe its runs.</summary>
     internal Task<bool> IsOverAsync(string run, CancellationToken cancellationToken) => Task.FromResult(true);

@@ -58,7 +58,7 @@ internal sealed class HookRunner(
     private static IEnumerable<string> FailuresOf(OwedHook owed, string phase) =>
         from call in owed.Failed
         where call.Phase == phase
-        select $"Hook '{call.Hook.Name}' failed {phase} the turn of '{owed.Node}'. {call.Problem}";
+        select $"Hook '{call.Hook.Name}' failed {HookEvent.Moment(phase, owed.Reason)} of '{owed.Node}'. {call.Problem}";
 
     /// <summary>Returns the reason to wait, or null at the end of the phase.</summary>
     private async Task<string?> AdvanceAsync(OwedHook owed, string phase, CancellationToken token)

@@ -21,6 +21,9 @@ internal sealed record OwedHook(string Turn, string Cluster, string Node, string
     /// <summary>Whether the holder waits for the hooks. Otherwise, a run of their own does.</summary>
     public bool IsAwaited { get; init; }
 
+    /// <summary>The node's machine when the phase began, or the last one that it had.</summary>
+    public LedgerEntry? Machine { get; init; }
+
     /// <summary>Empty until the turn has ended.</summary>
     public string Outcome { get; init; } = "";
 

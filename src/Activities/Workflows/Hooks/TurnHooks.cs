@@ -6,7 +6,7 @@ using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Activities.Workflows.Hooks;
 
-/// <summary>The hooks as a step sees them. Its methods return null when the step may continue.</summary>
+/// <summary>The hooks as a step sees them.</summary>
 internal sealed class TurnHooks(ClusterScope scope, string reason)
 {
     public const string Removal = "removal";
@@ -20,11 +20,11 @@ internal sealed class TurnHooks(ClusterScope scope, string reason)
     private IHookRuns Runs => scope.FindService<IHookRuns>()
         ?? throw new ConfigurationException("The spec", "hooks", "Only Masterplan's own server runs hooks.");
 
-    public static List<HookSpec> Of(ClusterPlan plan, string name)
+    public static List<HookSpec> Of(ClusterPlan plan, string name, string reason = HookEvent.Turn)
     {
         if (plan.Spec.Hooks.Count == 0 || plan.FindNode(name) is not { } node)
             return [];
-        return [.. plan.Spec.Hooks.Where(hook => hook.Covers(node))];
+        return [.. plan.Spec.Hooks.Where(hook => hook.Covers(node) && hook.RunsFor(reason))];
     }
 
     public async Task<Progress> BeforeAsync(params IEnumerable<string> nodes)
@@ -52,7 +52,10 @@ internal sealed class TurnHooks(ClusterScope scope, string reason)
         var awaited = new List<OwedHook>();
         foreach (var owed in held.Where(one => one.Reason == reason && isNodeDone(one.Node)))
         {
-            if (owed.IsAwaited)
+            var machine = await scope.FindInstanceAsync(owed.Node) ?? owed.Machine;
+            var current = Book.Change(owed, stored => stored with { Machine = machine });
+            NoteSuccessor(owed.Node);
+            if (current.IsAwaited)
                 awaited.Add(Book.Change(owed, stored => stored.Ended(OwedHook.Done)));
             else
                 await scope.Service<HookRunner>().HandOverAsync(owed, OwedHook.Done, Token);
@@ -63,18 +66,30 @@ internal sealed class TurnHooks(ClusterScope scope, string reason)
 
     public async Task PreviewAsync(string node, string phase)
     {
-        var hooks = Of(scope.Plan, node);
+        var hooks = Of(scope.Plan, node, reason);
         if (hooks.Count == 0)
             return;
 
         if (phase == HookPhase.After)
+        {
             hooks = [.. hooks.OrderBy(hook => hook.Has(HookPhase.Before)).Reverse()];
+            NoteSuccessor(node);
+        }
         else if (await IsAwaitedAsync(node))
+        {
             await ObstructIfBrokenAsync(hooks);
+        }
 
         var owed = new OwedHook("", scope.Cluster, node, reason);
         foreach (var hook in hooks.Where(one => one.Has(phase)))
             await scope.ListAsync(owed.ChangeOf(hook, phase));
+    }
+
+    /// <summary>The end of a replacement announces the new machine, so these hooks do not hear of it again as a join.</summary>
+    private void NoteSuccessor(string node)
+    {
+        if (reason is "replacement" or "repair")
+            new JoinHooks(scope).NoteInformed(node, Of(scope.Plan, node));
     }
 
     private async Task ObstructIfBrokenAsync(List<HookSpec> hooks)
@@ -91,7 +106,7 @@ internal sealed class TurnHooks(ClusterScope scope, string reason)
 
     private async Task<OwedHook?> ReserveAsync(string node)
     {
-        var hooks = Of(scope.Plan, node);
+        var hooks = Of(scope.Plan, node, reason);
         if (hooks.Count == 0 || await Runs.IsInHookAsync(Holder, Token))
             return null;
 
@@ -111,6 +126,7 @@ internal sealed class TurnHooks(ClusterScope scope, string reason)
             Run = scope.Run,
             Holder = Holder,
             IsAwaited = isAwaited,
+            Machine = await scope.FindInstanceAsync(node),
             Ahead = hooks.FindAll(hook => hook.Has(HookPhase.Before)),
             Owed = [.. hooks.Where(hook => !hook.Has(HookPhase.Before)).Reverse()],
         };
@@ -121,7 +137,7 @@ internal sealed class TurnHooks(ClusterScope scope, string reason)
     /// <summary>Whoever replaces or removes a node that is down makes a repair too.</summary>
     private async Task<bool> IsAwaitedAsync(string node)
     {
-        if ((await scope.FootprintAsync()).IsRecovery)
+        if (reason != HookEvent.Teardown && (await scope.FootprintAsync()).IsRecovery)
             return false;
         if (reason is not ("replacement" or Removal) || scope.IsAssumed(node))
             return true;

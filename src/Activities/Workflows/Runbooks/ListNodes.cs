@@ -20,7 +20,8 @@ public sealed class ListNodes : NodeSelection, IPreviewed
     public Output<string> First { get; set; } = default!;
 
     [Output(DisplayName = "Details",
-        Description = "A list with name, role, pool, version, certificatesExpireAt and certificateDaysLeft for each node.")]
+        Description = "For each node: name, role, pool, version, publicAddress, privateAddress, instanceId, "
+            + "certificatesExpireAt and certificateDaysLeft.")]
     public Output<object> Details { get; set; } = default!;
 
     protected override async Task<Progress> AttemptAsync(ClusterScope scope)
@@ -39,8 +40,10 @@ public sealed class ListNodes : NodeSelection, IPreviewed
     {
         var rows = (await scope.Registry.NodesAsync(scope.Cluster, scope.CancellationToken)).ToDictionary(row => row.Name);
         var certificates = scope.Service<CertificateInventory>().List(scope.Plan).ToLookup(held => held.Holder);
+        var machines = (await scope.HeldAsync()).Where(entry => entry.Kind == ResourceKinds.Instance).ToDictionary(entry => entry.Name);
         return nodes.ConvertAll(node =>
         {
+            var machine = machines.GetValueOrDefault(node.Name);
             var first = certificates[node.Name].MinBy(held => held.NotAfter);
             return new Dictionary<string, object?>
             {
@@ -48,6 +51,9 @@ public sealed class ListNodes : NodeSelection, IPreviewed
                 ["role"] = ClusterPlan.Word(node.Role),
                 ["pool"] = node.PoolName,
                 ["version"] = rows[node.Name].Version,
+                ["publicAddress"] = machine?.Address,
+                ["privateAddress"] = machine?.PrivateAddress,
+                ["instanceId"] = machine?.ResourceId,
                 ["certificatesExpireAt"] = first?.NotAfter.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture),
                 ["certificateDaysLeft"] = first?.Left.Days,
             };

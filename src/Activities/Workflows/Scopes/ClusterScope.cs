@@ -33,6 +33,9 @@ public sealed partial class ClusterScope
 
     internal bool IsInStep => _context is not null;
 
+    /// <summary>False also for a step that goes through all clusters.</summary>
+    internal bool IsOfClusterStep => _context?.Activity is NamedClusterActivity;
+
     /// <summary>Collects the warnings of work that has no journal.</summary>
     internal List<string>? Warnings { get; init; }
 

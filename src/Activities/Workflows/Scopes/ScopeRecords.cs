@@ -76,12 +76,16 @@ internal static class ScopeRecords
     public static Task ForgetMachineAsync(this ClusterScope scope, PlannedNode node) =>
         scope.RememberAsync(node.Name, row => row.ForgetMachine(ClusterRegistry.IsMember(scope.Plan, node)));
 
+    /// <summary>A run without a starter is a schedule's, a trigger's or the autoscaler's.</summary>
+    public static Author Author(this ClusterScope scope) =>
+        new(scope.FindService<IUsersRuns>()?.StarterOf(scope.Context) ?? "Masterplan", scope.Run);
+
     /// <summary>Stores a changed text of the spec, which the caller has checked.</summary>
     public static Task AcceptAsync(this ClusterScope scope, string specYaml) => scope.StoreAsync(RecordChanges.Spec, async () =>
     {
         if (scope.Preview is null)
         {
-            await scope.Registry.AcceptAsync(scope.Cluster, specYaml, scope.CancellationToken);
+            await scope.Registry.AcceptAsync(scope.Cluster, specYaml, scope.Author(), scope.CancellationToken);
             return;
         }
 
@@ -89,9 +93,17 @@ internal static class ScopeRecords
         scope.Preview.Accept(known!.ReadSpec().Replace(specYaml).Spec);
     });
 
+    /// <summary>Throws <see cref="RouteException"/> if the cluster has a bastion that does not work.</summary>
+    public static async Task CheckBastionAsync(this ClusterScope scope)
+    {
+        var inUse = Enum.GetValues<NodeRole>().Select(role => scope.Secrets.FindBastion(scope.Cluster, role));
+        foreach (var bastion in inUse.OfType<Bastion>().Distinct())
+            await (scope.FindService<IBastions>()?.CheckAsync(bastion, scope.CancellationToken) ?? Task.CompletedTask);
+    }
+
     /// <summary>A plan needs no record of it, because its nodes have their versions.</summary>
     public static Task SetVersionAsync(this ClusterScope scope, KubernetesVersion version) =>
-        scope.SideEffectAsync(() => scope.Registry.SetVersionAsync(scope.Cluster, version, scope.CancellationToken));
+        scope.SideEffectAsync(() => scope.Registry.SetVersionAsync(scope.Cluster, version, scope.Author(), scope.CancellationToken));
 
     public static async Task<IReadOnlyList<MachineChange>> DueAsync(this ClusterScope scope, string node)
     {

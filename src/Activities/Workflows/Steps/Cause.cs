@@ -64,6 +64,15 @@ internal closed record Cause(string Code, string? Detail = null)
     [Description("a variable or an earlier step gives the step a wrong value")]
     public sealed record WrongEarlierValue(string Input) : Cause("earlier-step", Input);
 
+    [Description("the bastion does not answer")]
+    public sealed record BastionUnreachable() : Cause("bastion-unreachable");
+
+    [Description("the bastion shows another host key, or refuses the login")]
+    public sealed record BastionRefuses() : Cause("bastion-refuses");
+
+    [Description("the spec's new route to the nodes does not work")]
+    public sealed record RouteFails() : Cause("route-fails");
+
     [Description("a command or a change fails on a node")]
     public sealed record NodeRefuses() : Cause("node-refuses");
 

@@ -202,7 +202,7 @@ public abstract partial class DurableActivity : Activity
         var deadline = ReadingTurn.DeadlineOf(context, context.Get(Deadline), state.Failures);
         var isExpired = HasDeadline && !attempt.Progress.IsUnlimited && state.SpentOnItem + delay > deadline;
         var wait = await WaitDiagnoses.AddAsync(context, state, attempt.Cause, isExpired);
-        if (!isExpired && !wait.IsFinal)
+        if (!isExpired && !wait.IsFinal && !RouteOutage.HasLasted(context, attempt.Cause))
         {
             ScheduleNextAttempt(context, wait.State, attempt, delay);
             return;
@@ -210,6 +210,11 @@ public abstract partial class DurableActivity : Activity
 
         var waited = isExpired ? deadline : state.SpentOnItem;
         var fault = new NotInTimeException(wait.State.Shown, attempt.Fault) { Cause = wait.Cause };
+
+        // At its deadline, a step may give up a machine. Without a route, it has learnt nothing about that machine.
+        if (RouteOutage.Is(attempt.Cause) && !context.Get(MayFail))
+            throw fault;
+
         var result = await ExpireAsync(context, wait.State.Shown, waited, fault, context.CancellationToken);
         if (result.BadOutcome is not null)
             result = Progress.No(result.BadOutcome with { Loss = wait.Cause as Cause.OfNode });

@@ -16,6 +16,8 @@ internal static class CommandExamples
         upgrade prod --to v1.37.1 --check
         upgrade prod --to v1.37.1 --rehearse
         upgrade prod --to v1.37.1 --soak 2d
+        upgrade prod --to v1.37.1 --etcd v3.6.19
+        staged-upgrade staging prod --to v1.37.1 --watch 2d
         runs --cluster prod
         runs list --status suspended
         runs list --since 12h --started-by schedule

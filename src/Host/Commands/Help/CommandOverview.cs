@@ -18,8 +18,8 @@ internal static class CommandOverview
         Repair:    rollback, recover, restore, undelete, drain-cleanup
         Replace:   master-replace, worker-replace
         Inspect:   doctor, health, spec, logs, ssh, audit, support-bundle, artifacts
-        Automate:  run, workflows, schedules, approvals, notifications, secrets
-        Access:    users, groups, keys, ssh-key, registry-login, registry-logout
+        Automate:  run, staged-upgrade, workflows, schedules, approvals, notifications
+        Access:    users, groups, keys, secrets, ssh-key, registry-login, registry-logout
         Try:       selftest, rehearsal, simulate
         Other:     forget, export, import, migrate, key-ring, completion, version
         """;

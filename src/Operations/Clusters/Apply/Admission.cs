@@ -1,5 +1,6 @@
 using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Activities.Workflows.Steps;
+using Masterplan.Operations.Access;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Plans;
 
@@ -8,7 +9,7 @@ namespace Masterplan.Operations.Clusters.Apply;
 /// <summary>
 /// What an apply may do. The host adds it to the run's input, so both are stored in one transaction.
 /// </summary>
-/// <param name="IsAdmin">Whether the caller was an admin.</param>
+/// <param name="IsAdmin">Whether the caller was an admin, at least of this cluster.</param>
 /// <param name="Runs">The parts, in their order.</param>
 /// <param name="Changes">The changes of the spec, for the audit log.</param>
 /// <param name="Losses">The IDs of the accepted losses. Null accepts all.</param>
@@ -40,7 +41,8 @@ internal sealed record Admission(
             await replaced.CancelAsync(scope);
 
         var runs = plan.IsUnchanged ? [] : plan.Runs;
-        var admission = new Admission(scope.IsAdmin, runs, [.. PlanFolding.Changes(plan.Plan)], losses);
+        var isAdmin = scope.IsAdmin || Caller.Current?.Administers(scope.Cluster) == true;
+        var admission = new Admission(isAdmin, runs, [.. PlanFolding.Changes(plan.Plan)], losses);
         scope.Input.Values[ApplyOperation.Spec.Name] = request.Spec;
         scope.Input.Values[InputName] = JsonSerializer.Serialize(admission);
         if (losses is not null)

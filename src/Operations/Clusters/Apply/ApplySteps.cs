@@ -44,7 +44,7 @@ internal static class ApplySteps
                 yield return Bootstrap("Scale the add-ons down", current);
 
             current = current with { Kubernetes = current.Kubernetes with { Version = version } };
-            yield return Step<UpgradeOperation>(UpgradeOperation.Version, version, $"Upgrade to {version}", current);
+            yield return Upgrade(wanted.Kubernetes, current);
         }
 
         if (leaving.Count > 0)
@@ -74,6 +74,17 @@ internal static class ApplySteps
 
     private static ApplyStep Bootstrap(string title, ClusterSpec spec) =>
         Step<BootstrapOperation>(BootstrapOperation.Spec, SpecWriter.Generated + SpecWriter.Write(spec), title, spec);
+
+    private static ApplyStep Upgrade(KubernetesSpec wanted, ClusterSpec after)
+    {
+        var step = Step<UpgradeOperation>(UpgradeOperation.Version, wanted.Version, $"Upgrade to {wanted.Version}", after);
+        if (wanted.UpgradeSoak.Length > 0)
+            step.Input.Values[UpgradeOperation.Soak.Name] = wanted.UpgradeSoak;
+        if (wanted.UpgradeApproval)
+            step.Input.Values[UpgradeOperation.Approval.Name] = true;
+
+        return step;
+    }
 
     private static ApplyStep Removal(List<string> nodes, ClusterSpec after) =>
         Step<WorkerRemoveOperation>(WorkerRemoveOperation.Nodes, string.Join(',', nodes), "Remove " + string.Join(", ", nodes), after);

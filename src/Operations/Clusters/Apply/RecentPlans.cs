@@ -1,4 +1,5 @@
 using Masterplan.Activities.Clusters.Records;
+using Masterplan.Operations.Access;
 using Masterplan.Operations.Catalog;
 
 namespace Masterplan.Operations.Clusters.Apply;
@@ -13,18 +14,18 @@ internal sealed class RecentPlans(TimeProvider clock)
     private readonly ConcurrentDictionary<string, Recent> _byCluster = new(StringComparer.Ordinal);
 
     public void Keep(OperationScope scope, string spec, ApplyPlan plan) =>
-        _byCluster[scope.Cluster] = new(spec, scope.IsAdmin, clock.GetTimestamp(), plan);
+        _byCluster[scope.Cluster] = new(spec, Caller.Current?.Name, clock.GetTimestamp(), plan);
 
     public async Task<ApplyPlan?> TakeAsync(OperationScope scope, string spec)
     {
         if (!_byCluster.TryRemove(scope.Cluster, out var recent))
             return null;
 
-        var isSameRequest = recent.Spec == spec && recent.IsAdmin == scope.IsAdmin;
+        var isSameRequest = recent.Spec == spec && recent.Caller == Caller.Current?.Name;
         var stored = (await scope.FindAsync())?.ReadSpec().LastKnown;
         var isSameCluster = JsonSerializer.Serialize(stored) == JsonSerializer.Serialize(recent.Plan.Plan.StoredSpec);
         return isSameRequest && isSameCluster && clock.GetElapsedTime(recent.Made) < Life ? recent.Plan : null;
     }
 
-    private sealed record Recent(string Spec, bool IsAdmin, long Made, ApplyPlan Plan);
+    private sealed record Recent(string Spec, string? Caller, long Made, ApplyPlan Plan);
 }

@@ -3,7 +3,7 @@ using Masterplan.Activities.Workflows.Steps;
 
 namespace Masterplan.Operations.Clusters.Certificates;
 
-/// <summary>An unfinished rotation. docs/tasks/certificates.md lists the stages.</summary>
+/// <summary>An unfinished rotation. docs/reference/operations.md lists the stages.</summary>
 internal sealed record RotationView(string Stage, IReadOnlyList<TextPart> TextParts, IReadOnlyList<string> OldCredentials)
 {
     public string Text => new HintedText(TextParts).ToString();

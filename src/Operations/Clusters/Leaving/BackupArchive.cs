@@ -1,5 +1,6 @@
 using Masterplan.Activities.Backups;
 using Masterplan.Activities.Clusters.Records;
+using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Operations.Catalog;
 using Masterplan.Operations.Clusters.Certificates;
@@ -76,12 +77,16 @@ internal sealed record BackupArchive(EtcdBackup Backup, OwnersKeys Keys, TarFile
         var (cluster, token) = (scope.Cluster, scope.CancellationToken);
         var spec = (await scope.KnownAsync()).ReadSpec();
         var held = await scope.Get<ResourceLedger>().ListAsync(cluster, token);
-        var nodes = new NodeAccessFiles(await scope.PlanAsync(), held, await scope.Registry.NodesAsync(cluster, token));
+        var bastion = scope.Get<ClusterSecrets>().FindBastion(cluster, NodeRole.Master);
+        var rows = await scope.Registry.NodesAsync(cluster, token);
+        var nodes = new NodeAccessFiles(await scope.PlanAsync(), held, rows) { Bastion = bastion };
+        TarMember[] login = bastion is null ? [] : [TarMember.OfText(NodeAccessFiles.KeyOfBastion, bastion.PrivateKey)];
         var resources = held.Select(one => new { one.Kind, one.Name, Id = one.ResourceId, one.Address, one.PrivateAddress });
         var kubeconfig = await scope.Get<ClusterKubeconfig>().RenderAsync(cluster, Owner, KubeconfigDays, token);
         return
         [
             TarMember.OfText("ssh/config", nodes.SshConfiguration()),
+            .. login,
             TarMember.OfText("nodes.tsv", nodes.Table()),
             TarMember.OfText("kubeconfig", kubeconfig),
             TarMember.OfText("spec.yaml", spec.ToResolvedYaml()),

@@ -8,6 +8,7 @@ namespace Masterplan.Operations.Clusters.Leaving;
 internal sealed class NodeAccessFiles(ClusterPlan plan, IReadOnlyList<LedgerEntry> held, IReadOnlyList<NodeRow> rows)
 {
     public const string Key = "ssh/id_ed25519";
+    public const string KeyOfBastion = "ssh/bastion";
 
     private readonly List<(PlannedNode Node, LedgerEntry Machine)> _nodes =
     [
@@ -17,6 +18,8 @@ internal sealed class NodeAccessFiles(ClusterPlan plan, IReadOnlyList<LedgerEntr
         select (node, machine),
     ];
 
+    public Bastion? Bastion { get; init; }
+
     /// <summary>Each line has a name, a role, and the address at which other nodes reach it.</summary>
     public string Table() => string.Concat(
         _nodes.Select(one => $"{one.Node.Name}\t{ClusterPlan.Word(one.Node.Role)}\t{one.Machine.NodeAddress(plan)}\n"));
@@ -24,6 +27,9 @@ internal sealed class NodeAccessFiles(ClusterPlan plan, IReadOnlyList<LedgerEntr
     public string SshConfiguration()
     {
         var hosts = string.Concat(_nodes.Select(one => HostOf(one.Machine)));
+        if (Bastion is not null)
+            hosts += HostOf(Bastion);
+
         return $"""
             {hosts}Host *
               User core
@@ -40,11 +46,26 @@ internal sealed class NodeAccessFiles(ClusterPlan plan, IReadOnlyList<LedgerEntr
 
     private static string Word(string value) => ConfigText.Word(value, "ssh_config");
 
+    private static string HostOf(Bastion bastion) => $"""
+        Host bastion
+          HostName {Word(bastion.Address)}
+          Port {bastion.Port}
+          User {Word(bastion.User)}
+          IdentityFile {KeyOfBastion}
+          HostKeyAlias bastion
+          KnownHostsCommand /bin/echo bastion {bastion.HostKey}
+          StrictHostKeyChecking yes
+
+
+        """;
+
     private string HostOf(LedgerEntry machine)
     {
         List<string> lines = [$"Host {Word(machine.Name)}", $"HostName {Word(machine.SshAddress!)}"];
         if (machine.Address is null && held.AddressesOf(plan.Masters) is [var master, ..])
             lines.Add($"ProxyJump {Word(master.Key)}");
+        else if (Bastion is not null)
+            lines.Add("ProxyJump bastion");
 
         // The records have only a fingerprint. The command vouches for the key that has it.
         var hostKey = rows.FirstOrDefault(row => row.Name == machine.Name)?.HostKey;

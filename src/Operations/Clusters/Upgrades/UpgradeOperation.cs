@@ -42,6 +42,14 @@ internal sealed class UpgradeOperation : Operation
             Label = "After the soak, wait for an approval",
         };
 
+    public static OperationInput Etcd { get; } =
+        new("Etcd", InputKind.Text, "Raise etcd to this version in the same run, as v3.6.19.")
+        {
+            ValueName = "VERSION",
+            IsLater = true,
+            Label = "etcd version (optional)",
+        };
+
     public override string Id => WorkflowIds.Upgrade;
 
     public override string Command => "upgrade";
@@ -52,7 +60,7 @@ internal sealed class UpgradeOperation : Operation
 
     public override int Rank => 40;
 
-    public override IReadOnlyList<OperationInput> Inputs => [Version, Soak, Approval];
+    public override IReadOnlyList<OperationInput> Inputs => [Version, Etcd, Soak, Approval];
 
     public override bool AsksWithPlan => true;
 
@@ -94,6 +102,19 @@ internal sealed class UpgradeOperation : Operation
             throw new ConfigurationException(subject, faults);
 
         await scope.CheckPublishedAsync(known.ReadSpec().Spec, version, subject, Version.Path);
+        if (scope.Input.Text(Etcd) is { Length: > 0 } etcd)
+            await CheckEtcdAsync(scope, known, etcd, subject);
+    }
+
+    private static async Task CheckEtcdAsync(OperationScope scope, ClusterRow known, string version, string subject)
+    {
+        var next = SpecRevision.Revise(known, scope.Cluster, new("") { EtcdVersion = version }).Spec;
+        var url = NodeArtifacts.EtcdUrl(next);
+        var source = scope.Get<IArtifactSource>();
+        if (!next.Artifacts.Checksums.ContainsKey(url) && !await source.IsPublishedAsync(url, scope.CancellationToken))
+            throw new ConfigurationException(subject, Etcd.Path, $"etcd {version} does not exist: '{url}' was not found.");
+
+        await EtcdUpgrade.CheckAsync(await scope.OfClusterAsync(), known.ReadSpec().Spec, next);
     }
 
     public override IReadOnlyList<Goal> GoalsOf(OperationScope scope) =>

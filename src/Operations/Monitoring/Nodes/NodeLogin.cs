@@ -1,3 +1,4 @@
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Workflows.Scopes;
@@ -6,7 +7,20 @@ using Masterplan.Activities.Workflows.Steps;
 namespace Masterplan.Operations.Monitoring.Nodes;
 
 /// <summary>The host keys are lines of known_hosts without the name.</summary>
-internal sealed record SshHop(string Node, string Address, IReadOnlyList<string> HostKeys);
+internal sealed record SshHop(string Node, string Address, IReadOnlyList<string> HostKeys)
+{
+    public const string Bastion = "bastion";
+
+    public int Port { get; init; } = 22;
+
+    public string User { get; init; } = "core";
+
+    /// <summary>Null for a node, which takes the cluster's key.</summary>
+    public string? PrivateKey { get; init; }
+
+    public static SshHop Of(Bastion bastion) =>
+        new(Bastion, bastion.Address, [bastion.HostKey]) { Port = bastion.Port, User = bastion.User, PrivateKey = bastion.PrivateKey };
+}
 
 /// <summary>What an SSH client needs. The last hop is the node. A rehearsal has no sshd, and answers with the command's result.</summary>
 internal sealed record NodeLogin(string? PrivateKey, IReadOnlyList<SshHop> Hops, CommandResult? Result)
@@ -24,7 +38,10 @@ internal sealed record NodeLogin(string? PrivateKey, IReadOnlyList<SshHop> Hops,
             return new(null, [], await SimulateAsync(scope, name, command));
 
         var target = NodeTarget.Of(scope.Plan, entry, await scope.HeldAsync(), scope.Secrets);
-        List<SshHop> hops = target.Masters.Count > 0 ? [await HopAsync(scope, target.Masters)] : [];
+        List<SshHop> hops = target.FirstBastion is { } bastion ? [SshHop.Of(bastion)] : [];
+        if (target.Masters.Count > 0)
+            hops.Add(await HopAsync(scope, target.Masters));
+
         return new(target.Key.PrivateKey, [.. hops, await HopAsync(scope, [target])], null);
     }
 

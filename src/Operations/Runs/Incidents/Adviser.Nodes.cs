@@ -71,6 +71,8 @@ internal sealed partial class Adviser
         .. IfLost(node),
     ]);
 
+    private Advice BastionFails(string sentence) => new(new Note(sentence), CorrectSpec("To change access.bastion, correct the spec and"));
+
     private Advice NotReady(string node) => new(
         RepairUnit,
         new Note($"{new Hint("logs", _name, node, "UNIT")} shows more."),

@@ -28,7 +28,7 @@ internal sealed class ActiveRuns(
     private static readonly TimeSpan Quiet = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// Oldest first, with the runs that schedules dispatched, without soaks and asking runs.
+    /// Oldest first, with the runs that schedules dispatched, without soaks, their applies, and asking runs.
     /// Users' runs come last.
     /// Without a cluster, those of all, but not users' runs.
     /// </summary>
@@ -37,7 +37,8 @@ internal sealed class ActiveRuns(
         var runs = await UnfinishedAsync(cluster, ClusterWorkflows.Ids, cancellationToken);
         var ofUsers = cluster is null ? [] : await usersRuns.ListAsync(cluster, cancellationToken);
         var asking = await AskingAsync(runs, cancellationToken);
-        return [.. runs.Except(asking).Where(run => !IsSoaking(run)), .. ofUsers];
+        var soaking = runs.Where(IsSoaking).SelectMany(run => runs.Where(one => one == run || ClusterWorkflows.IsPart(run, [one])));
+        return [.. runs.Except(asking).Except(soaking), .. ofUsers];
     }
 
     /// <summary>
@@ -50,6 +51,13 @@ internal sealed class ActiveRuns(
     {
         var upgrades = await UnfinishedAsync(cluster, [WorkflowIds.Upgrade], cancellationToken);
         return upgrades.FirstOrDefault(IsSoaking)?.Id;
+    }
+
+    /// <summary>The applies whose upgrades are soaking. They block only another apply.</summary>
+    public async Task<List<WorkflowInstance>> SoakingAppliesAsync(string? cluster, CancellationToken cancellationToken)
+    {
+        var runs = await UnfinishedAsync(cluster, [WorkflowIds.Upgrade, WorkflowIds.Apply], cancellationToken);
+        return runs.FindAll(apply => runs.Exists(run => ClusterWorkflows.IsPart(run, [apply]) && IsSoaking(run)));
     }
 
     public bool IsSoaking(WorkflowInstance run)
@@ -78,17 +86,22 @@ internal sealed class ActiveRuns(
 
     public bool Excludes(string starting, string active) => ClusterWorkflows.Excludes(starting, active);
 
-    public bool IsAttended(string run) =>
-        services.GetRequiredService<HostSetup>().IsServing
-        || services.GetRequiredService<FollowedRuns>().Contains(run);
+    public async Task<bool> IsAttendedAsync(string run, CancellationToken cancellationToken)
+    {
+        var followed = services.GetRequiredService<FollowedRuns>();
+        return services.GetRequiredService<HostSetup>().IsServing
+            || followed.Contains(run)
+            || followed.Contains((await instances.GetAsync(run, cancellationToken)).RootInstanceId);
+    }
 
     /// <summary>Oldest first, and backups last. Includes users' runs that reserve nothing.</summary>
     public async Task<IReadOnlyList<RunLine>> LinesAsync(string? cluster, CancellationToken cancellationToken)
     {
-        var reservationing = await ListAsync(cluster, cancellationToken);
+        var active = await ListAsync(cluster, cancellationToken);
         var ofUsers = await usersRuns.WorkingOnAsync(cluster, cancellationToken);
         var lines = new List<RunLine>();
-        var shown = reservationing.Where(run => !ClusterWorkflows.IsPart(run, reservationing));
+        var soaking = await SoakingAppliesAsync(cluster, cancellationToken);
+        var shown = active.Where(run => !ClusterWorkflows.IsPart(run, active)).Concat(soaking);
         foreach (var run in shown.UnionBy(ofUsers, run => (run.Id, run.CorrelationId)))
         {
             var incidents = await instances.IncidentsAsync(run.Id, cancellationToken: cancellationToken);

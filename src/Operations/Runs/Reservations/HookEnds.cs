@@ -46,7 +46,7 @@ internal sealed class HookEnds(
     /// <summary>A skip waives only the second hooks whose failure the person has seen.</summary>
     public async Task OnSkippingAsync(ActivityExecutionContext context)
     {
-        if (context.Activity is not (RunHooksAfter or ApplySettings))
+        if (context.Activity is not (RunHooksAfter or RunJoinHooks or ApplySettings))
             return;
 
         var node = Turn.NodeOf(context);

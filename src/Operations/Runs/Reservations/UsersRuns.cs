@@ -92,6 +92,8 @@ internal sealed class UsersRuns(
 
     public Caller? RightsOf(WorkflowExecutionContext run) => limits.RightsOf(run.RootInstanceId, Caller.Of(run));
 
+    public string? StarterOf(ActivityExecutionContext step) => Caller.Of(step.WorkflowExecutionContext)?.Name;
+
     /// <summary>For a run that continues the work of another one without being its child.</summary>
     public async Task<string?> StarterOfAsync(string run, CancellationToken cancellationToken) =>
         await instances.FindAsync(run, cancellationToken) is { } found

@@ -12,6 +12,7 @@ internal sealed class NodeAccess(Func<string, SimulatedMachine?> find, FaultPlan
 
     public void Map(IEndpointRouteBuilder routes)
     {
+        routes.MapGet(RehearsalBastions.PathOf("{address}"), context => context.Response.WriteAsync(NodeAccessMessages.Done));
         var node = routes.MapGroup("/rehearsal/nodes/{address}");
         node.MapPost("/run", Enter<NodeAccessMessages.Run>("run", Run));
         node.MapPost("/inspect", Enter<string[]>("inspect", Inspect));
@@ -20,7 +21,8 @@ internal sealed class NodeAccess(Func<string, SimulatedMachine?> find, FaultPlan
         node.MapPost("/write", Enter<NodeAccessMessages.Write>("write", Write));
         node.MapPost("/delete", Enter<string[]>("delete", Delete));
         node.MapPost("/fetch", Enter<NodeAccessMessages.Fetch>("fetch", Fetch));
-        node.MapPost("/client", Enter<string>("client", (machine, _) => machine.State.ClientAddress ?? ""));
+        node.MapPost("/client", Enter<string>(
+            "client", (machine, bastion) => bastion.Length > 0 ? bastion : machine.State.ClientAddress ?? ""));
         node.MapGet("/ports/{port}", context =>
         {
             var values = context.Request.RouteValues;
@@ -45,7 +47,8 @@ internal sealed class NodeAccess(Func<string, SimulatedMachine?> find, FaultPlan
 
     private RequestDelegate Enter<T>(string verb, Func<SimulatedMachine, T, CancellationToken, Task<object>> act) => async context =>
     {
-        var machine = Reach((string)context.Request.RouteValues["address"]!, context.Request.Query["through"].ToString());
+        var query = context.Request.Query;
+        var machine = Reach((string)context.Request.RouteValues["address"]!, $"{query["through"]}", $"{query["bastion"]}");
         if (machine is not { IsUp: true })
         {
             await Answer(context, StatusCodes.Status503ServiceUnavailable, "connection refused");
@@ -71,10 +74,12 @@ internal sealed class NodeAccess(Func<string, SimulatedMachine?> find, FaultPlan
     };
 
     /// <summary>A private address is reached only through a machine with a public one.</summary>
-    private SimulatedMachine? Reach(string address, string through) =>
-        IsOpen(address) || (!IsPublic(address) && through.Split(',').Any(IsOpen)) ? find(address) : null;
+    private SimulatedMachine? Reach(string address, string through, string bastion)
+    {
+        return IsOpen(address) || (!IsPublic(address) && through.Split(',').Any(IsOpen)) ? find(address) : null;
 
-    private bool IsOpen(string address) => IsPublic(address) && find(address) is { IsUp: true } machine && Filter?.Admits(machine) != false;
+        bool IsOpen(string one) => IsPublic(one) && find(one) is { IsUp: true } machine && Filter?.Admits(machine, bastion) != false;
+    }
 
     private bool IsPublic(string address) =>
         find(address) is { } machine && machine.Address == address && !machine.Hardware.PrivateAddresses.Contains(address);

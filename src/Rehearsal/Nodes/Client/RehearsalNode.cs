@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Nodes;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Nodes.Connections;
@@ -17,6 +18,9 @@ internal sealed class RehearsalNode(
     private string? _hostKey;
 
     public string Name => name;
+
+    /// <summary>The bastion of the first hop, and the check that it works.</summary>
+    public (string Address, Func<CancellationToken, Task> CheckAsync)? Bastion { get; init; }
 
     public Task<CommandResult> RunAsync(NodeCommand command, CancellationToken cancellationToken = default) =>
         Send<CommandResult>("run", new NodeAccessMessages.Run([.. command.Argv], command.StandardInput), cancellationToken);
@@ -44,7 +48,7 @@ internal sealed class RehearsalNode(
             cancellationToken);
 
     public async Task<string?> ClientAddressAsync(CancellationToken cancellationToken = default) =>
-        await Send<string>("client", "", cancellationToken) is { Length: > 0 } client ? client : null;
+        await Send<string>("client", Bastion?.Address ?? "", cancellationToken) is { Length: > 0 } client ? client : null;
 
     public ValueTask DisposeAsync()
     {
@@ -54,9 +58,10 @@ internal sealed class RehearsalNode(
 
     private async Task<T> Send<T>(string verb, object body, CancellationToken cancellationToken)
     {
+        await (Bastion?.CheckAsync(cancellationToken) ?? Task.CompletedTask);
         try
         {
-            var path = $"rehearsal/nodes/{address}/{verb}?through={through}";
+            var path = $"rehearsal/nodes/{address}/{verb}?through={through}&bastion={Bastion?.Address}";
             using var request = new HttpRequestMessage(HttpMethod.Post, path);
             request.Content = new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(body, Names));
             request.Headers.Add(NodeAccessMessages.KeyHeader, publicKey);
@@ -106,11 +111,12 @@ internal static class RehearsalCloud
 
     public static IServiceCollection AddRehearsalNodes(this IServiceCollection services) => services
         .AddSingleton<INodeConnector, RehearsalConnector>()
+        .AddSingleton<IBastions, RehearsalBastions>()
         .AddSingleton<IArtifactSource, RehearsalArtifacts>();
 }
 
 /// <summary>As over SSH, one step at a time uses a node. A step that opens it twice deadlocks.</summary>
-internal sealed class RehearsalConnector(CloudEndpoint cloud, HostKeys hostKeys) : INodeConnector, IDisposable
+internal sealed class RehearsalConnector(CloudEndpoint cloud, HostKeys hostKeys, IBastions bastions) : INodeConnector, IDisposable
 {
     private readonly HttpClient _http = new(
         Surroundings.Current.Transport(new SocketsHttpHandler { AllowAutoRedirect = false, ActivityHeadersPropagator = null }))
@@ -126,7 +132,10 @@ internal sealed class RehearsalConnector(CloudEndpoint cloud, HostKeys hostKeys)
         await turn.WaitAsync(cancellationToken);
         var through = string.Join(',', target.Masters.Select(master => master.Address));
         return new RehearsalNode(_http, target.Name, target.Address, target.Key.PublicKey,
-            (key, token) => hostKeys.CheckAsync(target, key, token), () => turn.Release(), through);
+            (key, token) => hostKeys.CheckAsync(target, key, token), () => turn.Release(), through)
+        {
+            Bastion = target.FirstBastion is { } bastion ? (bastion.Address, token => bastions.CheckAsync(bastion, token)) : null,
+        };
     }
 
     public async Task<PortState> ProbeAsync(string address, int port, CancellationToken cancellationToken) =>

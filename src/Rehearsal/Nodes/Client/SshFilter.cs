@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Masterplan.Rehearsal.Faults;
 
 namespace Masterplan.Rehearsal.Nodes.Client;
@@ -11,9 +12,19 @@ internal sealed class SshFilter(Func<Guid, IReadOnlyList<string>> networksOf, Fa
     /// <summary>The client's address with the fault wrong-address.</summary>
     private static readonly IPAddress Elsewhere = IPAddress.Parse("192.0.2.77");
 
-    public bool Admits(SimulatedMachine machine)
+    private readonly ConcurrentDictionary<IPNetwork, bool> _bastions = new();
+
+    /// <summary>The bastion's address is empty for a direct connection.</summary>
+    public bool Admits(SimulatedMachine machine, string bastion = "")
     {
         var networks = networksOf(machine.Hardware.Id).Select(IPNetwork.Parse).ToList();
+        if (IPAddress.TryParse(bastion, out var source))
+        {
+            _bastions[new(source, 32)] = true;
+            return networks.Exists(network => network.Contains(source));
+        }
+
+        networks.RemoveAll(_bastions.ContainsKey);
         if (networks.Count == 0)
             return false;
         if (machine.State.ClientAddress is null && faults.IsOn(FaultNames.WrongAddress))

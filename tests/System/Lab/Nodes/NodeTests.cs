@@ -236,7 +236,7 @@ public sealed partial class NodeTests(LabCluster lab) : IClassFixture<LabCluster
         (await lab.LaunchAsync(name)).ShouldBeNull();
         (await lab.RunAsync(name, "true")).Succeeded.ShouldBeTrue();
         var clock = new WatchedClock(DateTimeOffset.UnixEpoch);
-        using var doors = new Activities.Nodes.Ssh.SshConnector(lab.HostKeys, clock);
+        using var doors = new Activities.Nodes.Ssh.SshConnector(lab.HostKeys, new(clock), clock);
         await using var node = await doors.OpenAsync(lab.Target(name), Token);
         var command = node.RunAsync(new NodeCommand("sleep", "300") { Limit = TimeSpan.FromMinutes(2) }, Token);
         await LabCluster.UntilAsync("the command runs", async () => (await lab.Node(name).TryAsync("pgrep", "-x", "sleep")).Code == 0);
@@ -256,7 +256,7 @@ public sealed partial class NodeTests(LabCluster lab) : IClassFixture<LabCluster
     {
         (await lab.RunAsync(Name, "true")).Succeeded.ShouldBeTrue();
         var clock = new WatchedClock(DateTimeOffset.UnixEpoch);
-        using var doors = new Activities.Nodes.Ssh.SshConnector(lab.HostKeys, clock);
+        using var doors = new Activities.Nodes.Ssh.SshConnector(lab.HostKeys, new(clock), clock);
         await using var node = await doors.OpenAsync(lab.Target(Name), Token);
         var command = node.RunAsync(new NodeCommand("sleep", "6100") { Limit = TimeSpan.FromSeconds(1) }, Token);
         await LabCluster.UntilAsync("the command runs", async () => (await lab.Node(Name).TryAsync("pgrep", "-f", "^sleep 6100$")).Code == 0);
@@ -350,7 +350,7 @@ public sealed partial class NodeTests(LabCluster lab) : IClassFixture<LabCluster
         const string name = "lab-master-3";
         (await lab.RunAsync(name, "true")).Succeeded.ShouldBeTrue();
         await lab.RunAsync(name, "sh", "-c", "rm /etc/ssh/ssh_host_*; ssh-keygen -A");
-        using var doors = new Activities.Nodes.Ssh.SshConnector(lab.HostKeys, TimeProvider.System);
+        using var doors = new Activities.Nodes.Ssh.SshConnector(lab.HostKeys, new(TimeProvider.System), TimeProvider.System);
         var refused = await Should.ThrowAsync<NodeException>(() => doors.OpenAsync(lab.Target(name), Token));
         refused.IsTransient.ShouldBeFalse();
         refused.Message.ShouldContain("shows another host key than at first contact");
@@ -359,7 +359,7 @@ public sealed partial class NodeTests(LabCluster lab) : IClassFixture<LabCluster
     [LabFact]
     public async Task Connection_with_the_key_of_a_deleted_cluster_is_not_used_for_another_key()
     {
-        using var doors = new Activities.Nodes.Ssh.SshConnector(lab.HostKeys, TimeProvider.System);
+        using var doors = new Activities.Nodes.Ssh.SshConnector(lab.HostKeys, new(TimeProvider.System), TimeProvider.System);
         await using var open = await doors.OpenAsync(lab.Target(Name), Token);
         var other = lab.Target(Name) with { Key = Activities.Clusters.Records.SshKey.Create("other") };
         var refused = await Should.ThrowAsync<NodeException>(() => doors.OpenAsync(other, Token));

@@ -45,7 +45,7 @@ public sealed class ReleasedWorkflowsTests
         var inputs = ours.SelectMany(one => one.Inputs.Where(input => !input.IsBrowsable).Select(input => $"{one.Name}.{input.Name}"));
 
         string[] ofLoop = ["OperationFrame", "ConfirmLosses", "NodeTurn", "BeginNodeTurn", "WaitForNodeReturn", "WaitForWorkloads"];
-        string[] ofHooks = ["RunHooksBefore", "RunHooksAfter", "RunDetachedHooks"];
+        string[] ofHooks = ["RunHooksBefore", "RunHooksAfter", "RunJoinHooks", "RunDetachedHooks"];
         ours.Where(one => !one.IsBrowsable).Select(one => one.Name).ShouldBe(["PrepareNode", "StopControlPlane", .. ofLoop, .. ofHooks], ignoreOrder: true);
         inputs.ShouldBe(["LowerWorkers.Workers", "RestartAgents.Node", "RestoreEtcd.Node", "StageEtcdRestore.Node"], ignoreOrder: true);
     }

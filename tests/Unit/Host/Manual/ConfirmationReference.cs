@@ -14,6 +14,7 @@ internal static class ConfirmationReference
     private static readonly Dictionary<string, Prompt> Others = new(StringComparer.Ordinal)
     {
         ["run"] = new("before losses, which it lists", Yes),
+        ["staged-upgrade"] = new("before losses, which it lists", Yes),
         ["selftest"] = new("always, with the price", Yes),
         ["forget"] = new("always, even without a terminal; `--json` needs `--yes`", Name),
         ["schedules run"] = new("always, with the plan", $"{Yes}, or {Name} if the workflow can reach a teardown"),

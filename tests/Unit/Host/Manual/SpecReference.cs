@@ -47,9 +47,13 @@ internal static class SpecReference
     private static string[] Row(Field field)
     {
         var rules = field.Property.GetCustomAttribute<OnChangeAttribute>();
-        var onChange = Markdown.Sentences(rules?.EffectText, WhoMayChange(rules?.ChangedBy));
+        var onChange = Markdown.Sentences(rules?.EffectText, WhoMayChange(rules?.ChangedBy), NotForPipelines(field.Property));
         return [Markdown.Code(field.Path), TypeOf(field.Schema), DefaultOf(field.Schema), field.Description, onChange];
     }
+
+    private static string? NotForPipelines(MemberInfo property) => property.GetCustomAttribute<ForHostAdminsAttribute>() is { } rule
+        ? $"Not for an admin of single clusters, because {rule.Why}."
+        : null;
 
     private static string? WhoMayChange(ChangedBy? changedBy) => changedBy switch
     {

@@ -39,7 +39,7 @@ public sealed class BrokenClusterTests
         const string Spec = "kubernetes: {version: v1.30.1}";
         await using var host = await StartAsync();
         await host.Registry.AcceptAsync("demo", Spec, Token);
-        await host.Registry.SetVersionAsync("demo", KubernetesVersion.Parse("v1.30.1"), Token);
+        await host.Registry.SetVersionAsync("demo", KubernetesVersion.Parse("v1.30.1"), Author.Unknown, Token);
         var run = await host.RunAsync("Masterplan.PlanCluster", ("cluster", "demo"), ("spec", Spec));
         (await host.EndAsync(run)).SubStatus.ShouldBe(WorkflowSubStatus.Finished);
     }

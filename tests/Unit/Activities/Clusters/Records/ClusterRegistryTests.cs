@@ -1,3 +1,4 @@
+using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Nodes.Artifacts;
 using Masterplan.Activities.Workflows.Steps;
@@ -14,7 +15,7 @@ public sealed class ClusterRegistryTests
     {
         await using var host = await TestHost.StartAsync();
         await host.Registry.AcceptAsync("demo", "", Token);
-        await host.Registry.SetVersionAsync("demo", new(1, 37, 1), Token);
+        await host.Registry.SetVersionAsync("demo", new(1, 37, 1), Author.Unknown, Token);
         await host.Registry.AcceptAsync("demo", "workers: {count: 5}", Token);
         (await host.Registry.FindAsync("demo", Token))!.Version.ShouldBe("v1.37.1");
         (await host.Registry.PlanAsync("demo", Token)).Workers.Count.ShouldBe(5);

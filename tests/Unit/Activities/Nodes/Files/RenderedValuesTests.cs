@@ -58,7 +58,7 @@ public sealed class RenderedValuesTests
           prometheus: [{name: b, url: 'https://b.example.org', query: up, min: 1}]
           jobs: [{name: c, image: busybox, command: [date]}]
         backup: {volumes: [{labels: {a: b}, command: [date]}]}
-        hooks: [{name: a, before: b, inputs: {a: b} }]
+        hooks: [{name: a, before: b, events: [turn], inputs: {a: b} }]
         triggers: [{name: a, workflow: b, finding: disk, inputs: {a: b} }]
         manifests: [{name: own, content: '# none'}]
         charts: [{name: chart, repository: 'https://charts.example.org', version: 1.0.0, after: [own]}]

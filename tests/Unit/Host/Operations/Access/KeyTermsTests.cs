@@ -9,7 +9,9 @@ public sealed class KeyTermsTests(TwoClusters fixture) : IClassFixture<TwoCluste
     [Theory]
     [InlineData("""{"role": "Operator", "clusters": ["stagign", "prod"], "days": 0}""", "clusters days")]
     [InlineData("""{"role": "Operator", "clusters": [], "days": 3651}""", "clusters days")]
-    [InlineData("""{"role": "Admin", "clusters": ["prod"], "planOnly": true}""", "role planOnly")]
+    [InlineData("""{"role": "Viewer", "clusters": ["prod"], "planOnly": true}""", "role planOnly")]
+    [InlineData("""{"role": "Admin", "clusters": ["New_one"], "planOnly": true}""", "clusters planOnly")]
+    [InlineData("""{"role": "Admin", "clusters": ["prod"], "workflow": "cluster-backup"}""", "role")]
     [InlineData("""{"role": "Operator", "workflow": "cluster-backup", "planOnly": true}""", "planOnly")]
     public async Task Bad_terms_get_every_fault_and_make_no_key(string request, string paths)
     {

@@ -49,6 +49,7 @@ public sealed class WayListTests(SteeredServer fixture) : IClassFixture<SteeredS
     private static readonly Dictionary<string, string> Commands = new()
     {
         ["run"] = "run",
+        ["staged-upgrade"] = "run",
         ["selftest"] = "self-test",
         ["schedules run"] = "schedule/api",
         ["approvals approve"] = "approve/api",

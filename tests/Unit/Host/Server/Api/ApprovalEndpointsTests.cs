@@ -61,7 +61,7 @@ public sealed class ApprovalEndpointsTests
     {
         await using var server = await StartAsync();
         var (run, id) = await AskAsync(server);
-        await (isVersion ? Registry(server).SetVersionAsync("demo", new(1, 36, 9), Token) : Registry(server).AcceptAsync("demo", $"{Spec}\nbackup: {{keep: 3}}", Token));
+        await (isVersion ? Registry(server).SetVersionAsync("demo", new(1, 36, 9), Author.Unknown, Token) : Registry(server).AcceptAsync("demo", $"{Spec}\nbackup: {{keep: 3}}", Token));
 
         (await DecideAsync(server, id, "approve")).ShouldBe(HttpStatusCode.Conflict);
 

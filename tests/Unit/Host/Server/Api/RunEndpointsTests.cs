@@ -153,6 +153,7 @@ public sealed class RunEndpointsTests : IAsyncLifetime
              "/api/runs/{id}/retry-latest", "/api/runs/{id}/force-cancel", "/api/runs/{id}/dismiss",
              "/api/runs/{id}/pause", "/api/runs/{id}/resume", "/api/runs/{id}/retry", "/api/runs/{id}/retry-alike", "/api/runs/{id}/skip", "/api/runs/{id}/cancel", "/api/workflows/{id}/shipped",
              "/api/workflows", "/api/workflows/updates", "/api/workflows/{id}/difference", "/api/workflows/{id}/keep", "/api/workflows/{id}/merge", "/api/clusters/{name}/reboot-lock/{machine}", "/api/clusters/{name}/spec",
+             "/api/clusters/{name}/spec/revisions", "/api/clusters/{name}/spec/diff",
              "/api/workflows/apply", "/api/workflows/export", "/api/workflows/templates", "/api/clusters/{name}/dry-run",
              "/api/clusters/{name}/upgrade-outlook", "/api/clusters/{name}/runs", .. Operation.Ids.Select(id => $"/workflows/{id}")],
             ignoreOrder: true);

@@ -1,5 +1,12 @@
 DROP VIEW disruptionlocks;
 
+CREATE TABLE revisions (
+    cluster text NOT NULL,
+    number integer NOT NULL,
+    json text NOT NULL,
+    CONSTRAINT pk_revisions PRIMARY KEY (cluster, number)
+);
+
 -- The migration's code fills the empty values.
 UPDATE changes SET data = '' WHERE data IS NULL;
 ALTER TABLE changes ALTER COLUMN data SET NOT NULL;
