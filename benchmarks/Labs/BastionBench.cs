@@ -15,11 +15,15 @@ internal static partial class BastionBench
 
     public static Command Create()
     {
-        var command = new Command("bastion", "A bootstrap in the lab through a bastion, over a direct one.") { LabProgram.Option, Alternation.Rounds, Report.Json };
+        var command = new Command("bastion", "A bootstrap in the lab through a bastion, over a direct one.")
+        {
+            LabProgram.Option, Alternation.Rounds, Report.Json,
+        };
         command.SetAction(async parsed =>
         {
             // The lab replaces any bastion with its own.
-            var bastion = $"{{address: 198.51.100.7, user: jump, hostKey: '{SshKey.Create("any").PublicKey}', privateKey: '${{secret:bastion}}'}}";
+            var hostKey = SshKey.Create("any").PublicKey;
+            var bastion = $"{{address: 198.51.100.7, user: jump, hostKey: '{hostKey}', privateKey: '${{secret:bastion}}'}}";
             var lab = new LabProgram(parsed.GetRequiredValue(LabProgram.Option));
             var rows = await Alternation.CompareAsync(
                 $"{Direct}access: {{bastion: {bastion} }}", Direct, parsed.GetValue(Alternation.Rounds), spec => MeasureAsync(lab, spec));

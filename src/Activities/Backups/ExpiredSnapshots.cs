@@ -5,7 +5,6 @@ using Masterplan.Activities.Kubernetes;
 using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale;
-using Masterplan.Exoscale.Operations;
 
 namespace Masterplan.Activities.Backups;
 

@@ -3,7 +3,6 @@ using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Exoscale.Instances;
-using Masterplan.Exoscale.Operations;
 
 namespace Masterplan.Activities.Cloud;
 

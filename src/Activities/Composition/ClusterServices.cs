@@ -70,9 +70,12 @@ internal static class ClusterServices
         .AddSingleton<IInterlock>(new InterlockCheck(Interlock.Decide))
         .AddSingleton<IPrerequisites, Safeguards.Prerequisites.Prerequisites>()
         .AddSingleton<IWaitDiagnosis, WaitDiagnosis>()
+        .AddSingleton<SpecHistory>()
+        .AddAccess();
+
+    private static IServiceCollection AddAccess(this IServiceCollection services) => services
         .AddSingleton<HostKeys>()
         .AddSingleton<SshBastions>()
-        .AddSingleton<SpecHistory>()
         .AddSingleton(_ => new CertificateFactory(Surroundings.Current.Clock))
         .AddSingleton<ClusterSecrets>()
         .AddSingleton<CertificateInventory>()

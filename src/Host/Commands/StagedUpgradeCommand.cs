@@ -1,4 +1,3 @@
-using System.CommandLine;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Operations.Clusters.Upgrades;
 using Masterplan.Operations.Setup;

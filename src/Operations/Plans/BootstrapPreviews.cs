@@ -50,7 +50,6 @@ internal sealed class BootstrapPreviews(
         var current = known?.ReadSpec().LastKnown;
         var next = SpecRevision.Revise(known, cluster, BootstrapOperation.RequestOf(input));
         var after = new StoredSpec(cluster, next.Yaml, next.Resolved, plan.Spec.Kubernetes.Version);
-        var problems = Problems(after, isIncomparable: known is not null && current is null);
         var fields = current is null ? [] : SpecChanges.Fields(current, plan.Spec);
 
         var startsEmpty = input.Flag(BootstrapOperation.StartEmpty);
@@ -71,7 +70,7 @@ internal sealed class BootstrapPreviews(
             ChangedFields = fields,
             Warnings =
             [
-                .. problems,
+                .. Problems(after, isIncomparable: known is not null && current is null),
                 .. await history.UndoneByAsync(cluster, fields, cancellationToken),
                 .. after.Warnings(),
                 .. SpecWarnings.Of(plan.Spec),

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Globalization;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Workflows.Steps;

@@ -1,7 +1,6 @@
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Rehearsal.Nodes.Client;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Masterplan.Simulator.Events;
 

@@ -88,7 +88,11 @@ public sealed partial class PipelineKeyTests
         await using var stage = new Stage();
         var (_, review) = await KeysAsync(stage);
         var downloads = 0;
-        var url = stage.Listen(_ => Task.FromResult(++downloads));
+        var url = stage.Listen(_ =>
+        {
+            downloads++;
+            return Task.CompletedTask;
+        });
         var spec = stage.Write($"{File.ReadAllText(stage.Spec())}\n{Rule}\nmanifests: [{{name: a, url: '{url}', sha256: '{Sha256}'}}]");
 
         foreach (var command in new[] { "apply", "bootstrap" })

@@ -1,4 +1,3 @@
-using Masterplan.Activities.Certificates.Keys;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Rehearsal.Nodes.Client;
 using Masterplan.Rehearsals.Harness;

@@ -103,7 +103,7 @@ public sealed class HookTests
     public async Task Owed_hook_that_fails_needs_attention_and_outlasts_its_spec_and_cluster()
     {
         await using var stage = new Stage();
-        var pager = await InstallAsync(stage);
+        var pager = await InstallAsync(stage, "{name: pager, before: pager, after: pager, events: [turn]}");
         pager.Refuses = _ => true;
         (await stage.RunAsync("runs", "cancel", (await stage.RunAsync(Run)).Run)).ShouldSucceed();
         var owed = (await stage.RunAsync("runs", "--status", "suspended")).Summary["id"];

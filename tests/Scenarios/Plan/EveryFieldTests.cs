@@ -48,7 +48,8 @@ public sealed class EveryFieldTests
           "health.jobs": [{"name": "smoke", "image": "busybox"}], "backup.volumes": [{"namespace": "shop"}],
           "autoUpgradeFollows": "staging", "everyMinutes": 15, "hooks": [{"name": "silence", "before": "unknown"}],
           "triggers": [{"name": "nightly", "workflow": "cluster-backup", "cron": "0 3 * * *"}],
-          "firewallRules": [{"ports": ["9100"], "cidrs": ["203.0.113.0/24"]}], "level": "restricted", "exemptNamespaces": ["monitoring"]
+          "firewallRules": [{"ports": ["9100"], "cidrs": ["203.0.113.0/24"]}], "level": "restricted", "exemptNamespaces": ["monitoring"],
+          "upgradeSoak": "2d", "bastion.address": "198.51.100.7", "bastion.user": "jump", "hostKey": "no key", "privateKey": "${secret:jump}"
         }
         """.Replace("SHA512", new('a', 128), StringComparison.Ordinal))!.AsObject().ToDictionary(pair => pair.Key, pair => pair.Value!);
 

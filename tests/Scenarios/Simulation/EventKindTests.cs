@@ -45,6 +45,13 @@ public sealed class EventKindTests
             $"backup: {{bucket: backups, {history}}}")
         .ShouldReachAsync("stray file | deleted or overwritten | may delete nothing | backup has succeeded");
 
+    [Theory]
+    [Trait("Length", "long")]
+    [InlineData("bastion; upgrade bastion-away@20", "names the bastion | is away | is back | upgrade has succeeded")]
+    [InlineData("bastion host-killed@9; bastion#1 bastion-away@before", "names the bastion | killed | is away | is back")]
+    public Task A_cluster_behind_a_bastion_outlasts_its_outages(string episodes, string situation) =>
+        Script.Of(masters: 3, episodes).ShouldReachAsync(situation);
+
     [Fact]
     [Trait("Length", "long")]
     public Task A_pipelines_key_outlasts_a_crash() => Script

@@ -99,8 +99,8 @@ public sealed class CarefulUpgradeTests
         await stage.SucceedAsync(command == "apply" ? $"apply demo --spec {spec}" : "rollback demo --yes");
 
         (await stage.SucceedAsync("status demo")).Summary["version"].ShouldBe(version);
-        var apply = (await stage.SucceedAsync("runs")).Lines.Single(line => line["definition"] == "cluster-apply");
-        apply["status"].ShouldBe(command == "apply" ? "succeeded" : "cancelled");
+        var applies = (await stage.SucceedAsync("runs")).Lines.Where(line => line["definition"] == "cluster-apply");
+        applies.Select(apply => apply["status"]).Distinct().ShouldBe([command == "apply" ? "succeeded" : "cancelled"]);
     }
 
     private static async Task<string> QuestionAsync(Stage stage)

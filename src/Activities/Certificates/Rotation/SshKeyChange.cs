@@ -6,7 +6,6 @@ using Masterplan.Activities.Nodes.Connections;
 using Masterplan.Activities.Nodes.Files;
 using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Activities.Workflows.Steps;
-using Masterplan.Exoscale.Operations;
 
 namespace Masterplan.Activities.Certificates.Rotation;
 

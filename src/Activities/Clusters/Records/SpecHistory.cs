@@ -1,7 +1,5 @@
-using System.Text.Json;
 using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Workflows.Steps;
-using Microsoft.EntityFrameworkCore;
 
 namespace Masterplan.Activities.Clusters.Records;
 

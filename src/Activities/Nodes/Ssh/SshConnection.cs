@@ -1,6 +1,5 @@
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Nodes.Connections;
-using Renci.SshNet;
 
 namespace Masterplan.Activities.Nodes.Ssh;
 

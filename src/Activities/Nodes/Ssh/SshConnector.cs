@@ -1,9 +1,6 @@
 using System.Collections.Concurrent;
-using System.Net;
 using Masterplan.Activities.Nodes.Connections;
-using Masterplan.Activities.Workflows.Steps;
 using Renci.SshNet;
-using Renci.SshNet.Common;
 
 namespace Masterplan.Activities.Nodes.Ssh;
 

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Net;
 using Masterplan.Activities.Clusters.Records;
 using Masterplan.Activities.Nodes.Connections;

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Masterplan.Activities.Clusters.Specs;
 using Masterplan.Activities.Workflows.Scopes;
 using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Runtime.Authoring.Verdicts;

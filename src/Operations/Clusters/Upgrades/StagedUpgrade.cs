@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Masterplan.Activities.Workflows.Steps;
 using Masterplan.Operations.Catalog;
 using Masterplan.Runtime.Json;

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Masterplan.Rehearsal.Faults;
 
 namespace Masterplan.Rehearsal.Nodes.Client;

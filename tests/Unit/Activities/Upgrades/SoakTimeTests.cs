@@ -1,6 +1,5 @@
 using CsCheck;
 using Masterplan.Activities.Clusters.Specs;
-using Masterplan.Activities.Upgrades;
 
 namespace Masterplan.Activities.Tests.Upgrades;
 
