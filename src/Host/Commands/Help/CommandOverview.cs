@@ -16,12 +16,12 @@ internal static class CommandOverview
         Change:    bootstrap, worker-add, worker-remove, master-remove, teardown
         Maintain:  backup, patch, maintenance, certificates, rotate, compact, unprotect
         Repair:    rollback, recover, restore, undelete, drain-cleanup
-        Replace:   master-replace, worker-replace
+        Replace:   master-replace, worker-replace, key-ring
         Inspect:   doctor, health, spec, logs, ssh, audit, support-bundle, artifacts
         Automate:  run, staged-upgrade, workflows, schedules, approvals, notifications
-        Access:    users, groups, keys, secrets, ssh-key, registry-login, registry-logout
+        Access:    users, groups, keys, ssh-key, registry-login, registry-logout
         Try:       selftest, rehearsal, simulate
-        Other:     forget, export, import, migrate, key-ring, completion, version
+        Other:     secrets, forget, export, import, migrate, completion, version
         """;
 
     /// <summary>A new operation is listed even before it has a group.</summary>
