@@ -13,7 +13,7 @@ internal sealed class UserList : AdminList
     public static FormField Role { get; } = new("role", "Role", FieldKind.Choice) { Options = Enum.GetNames<AccessRole>() };
 
     public static FormField Clusters { get; } =
-        new("clusters", "Clusters that an operator may change, with commas (empty for all)", FieldKind.Text);
+        new("clusters", "Allowed clusters, with commas (empty for all)", FieldKind.Text);
 
     private static FormField Password => new("password", "Password", FieldKind.Secret) { IsRequired = true };
 
