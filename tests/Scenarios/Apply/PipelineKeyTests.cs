@@ -43,6 +43,7 @@ public sealed partial class PipelineKeyTests
     }
 
     [Theory]
+    [Trait("Length", "long")]
     [InlineData("hooks: [{name: a, after: a}]", "hooks")]
     [InlineData("triggers: [{name: a, workflow: cluster-backup, cron: '0 0 * * *'}]", "triggers")]
     [InlineData("addOns: {volumes: true}", "addOns.volumes")]
@@ -70,6 +71,7 @@ public sealed partial class PipelineKeyTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Key_of_a_pipeline_gains_nothing_elsewhere()
     {
         await using var stage = new Stage();
@@ -83,6 +85,7 @@ public sealed partial class PipelineKeyTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Key_for_plans_lists_every_field_but_downloads_and_tries_nothing()
     {
         await using var stage = new Stage();

@@ -40,6 +40,7 @@ public sealed class RevisionTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Spec_of_an_earlier_release_becomes_the_first_revision_and_a_teardown_ends_the_history()
     {
         await using var stage = new Stage();

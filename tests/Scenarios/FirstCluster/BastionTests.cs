@@ -31,6 +31,7 @@ public sealed class BastionTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Existing_cluster_gets_changes_and_drops_a_bastion_and_each_route_works_before_the_old_one_closes()
     {
         await using var stage = new Stage();
@@ -125,6 +126,7 @@ public sealed class BastionTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Bastion_that_is_lost_for_good_blocks_neither_its_successor_nor_a_teardown()
     {
         await using var stage = new Stage();

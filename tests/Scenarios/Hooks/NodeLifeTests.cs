@@ -34,6 +34,7 @@ public sealed class NodeLifeTests
     }
 
     [Theory]
+    [Trait("Length", "long")]
     [InlineData("Configure", false)]
     [InlineData("LabelNodes", true)]
     [InlineData("the hook", false)]
@@ -55,6 +56,7 @@ public sealed class NodeLifeTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Stored_hook_runs_at_no_new_moment_until_its_spec_asks()
     {
         await using var stage = new Stage();
