@@ -1,10 +1,10 @@
 DROP VIEW disruptionlocks;
 
 CREATE TABLE revisions (
-    cluster text NOT NULL,
+    cluster text COLLATE "C" NOT NULL,
     number integer NOT NULL,
-    json text NOT NULL,
-    CONSTRAINT pk_revisions PRIMARY KEY (cluster, number)
+    json text COLLATE "C" NOT NULL,
+    CONSTRAINT "PK_revisions" PRIMARY KEY (cluster, number)
 );
 
 -- The migration's code fills the empty values.
