@@ -49,6 +49,7 @@ public sealed class EventKindTests
     [Trait("Length", "long")]
     [InlineData("bastion; upgrade bastion-away@20", "names the bastion | is away | is back | upgrade has succeeded")]
     [InlineData("bastion host-killed@9; bastion#1 bastion-away@before", "names the bastion | killed | is away | is back")]
+    [InlineData("backup; bastion; masters-lost", "names the bastion | recovery has succeeded")]
     public Task A_cluster_behind_a_bastion_outlasts_its_outages(string episodes, string situation) =>
         Script.Of(masters: 3, episodes).ShouldReachAsync(situation);
 
